@@ -36,8 +36,9 @@ class EtcdAfterFinalizeTest {
             etcd.finalized();
 
             for (ServerProcess each : etcd.cluster().stores()) {
-                etcd.cluster().await("the old keys at " + each.name(), () -> etcd.get(each, "old/19")
-                        .equals("value 19"));
+                assertThat(etcd.get(each, "old/19"))
+                        .as("no answer comes before the keys are joined")
+                        .isEqualTo("value 19");
                 assertThat(etcd.get(each, "old/0")).isEqualTo("value 0");
             }
             etcd.put(store, "old/0", "by etcd");

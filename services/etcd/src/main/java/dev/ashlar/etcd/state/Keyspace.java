@@ -511,7 +511,7 @@ public final class Keyspace {
      * @param before whether each event has the key as it was before
      */
     public Changes changes(long from, boolean before, long bytesMax) throws IOException {
-        return counters.getRestoring() || isJoining()
+        return counters.getRestoring()
                 ? new Changes(List.of(), counters.getRevision(), counters.getCompacted())
                 : new ChangeReader(command, rows, versions, counters).read(from, before, bytesMax);
     }

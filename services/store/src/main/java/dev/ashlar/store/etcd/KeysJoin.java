@@ -17,13 +17,9 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.store.keyspace.KeyspaceSubmission;
-import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.kv.KeyDifferences;
 import dev.ashlar.store.kv.KvView;
-import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
-import dev.ashlar.store.replica.Replicas;
 
 /**
  * Step that makes the keys of {@code /v1/kv} and the keyspace {@code default} one key space (ADR 014), once in a cluster.
@@ -32,29 +28,26 @@ import dev.ashlar.store.replica.Replicas;
  *   <li>A cluster with several shards has {@code /v1/kv} in several groups, so the two stay apart there.
  *   <li>The leader first has every change of either change both. Then it compares the keys, and has the log even out the
  *       differences. A later leader that finds this unfinished compares again.
+ *   <li>Requests for the keyspace wait until this is done, so that no client sees the two apart.
  * </ol>
  */
 @Singleton
 class KeysJoin {
     private static final Logger LOG = Logger.getLogger(KeysJoin.class);
-    private static final long LOOK_EVERY_MS = 500;
+    private static final long LOOK_EVERY_MS = 200;
 
     private final Vertx vertx;
-    private final ClusterMap map;
-    private final Replicas replicas;
     private final LeaderWork work;
 
     @Inject
-    KeysJoin(Vertx vertx, ClusterMap map, Replicas replicas, LeaderWork work) {
+    KeysJoin(Vertx vertx, LeaderWork work) {
         this.vertx = vertx;
-        this.map = map;
-        this.replicas = replicas;
         this.work = work;
     }
 
     void start() {
         vertx.setTimer(LOOK_EVERY_MS, timer -> {
-            Optional<Replica> due = work.leading().filter(this::isDue);
+            Optional<Replica> due = work.leading().filter(work::isJoinDue);
             due.ifPresentOrElse(
                     replica -> vertx.executeBlocking(() -> join(replica)).onComplete(done -> {
                         if (done.failed()) {
@@ -66,16 +59,6 @@ class KeysJoin {
                     }),
                     this::start);
         });
-    }
-
-    private boolean isDue(Replica replica) {
-        return map.shards() == 1
-                && replicas.format() >= KeyspaceSubmission.FORMAT
-                && replica.kv()
-                        .keyspaces()
-                        .get(Keyspaces.DEFAULT)
-                        .filter(Seen::canBeJoined)
-                        .isPresent();
     }
 
     private long join(Replica replica) throws IOException, InterruptedException, ExecutionException, TimeoutException {

@@ -46,7 +46,7 @@ import dev.ashlar.store.routing.LeaderWait;
  *
  * <ol>
  *   <li>A request is answered here if this store leads, and otherwise sent to the store that does. Without a leader it
- *       waits, at most {@link Limits#LEADER_WAIT_MS}.
+ *       waits, at most {@link Limits#LEADER_WAIT_MS}. It waits as long for a {@link KeysJoin}.
  *   <li>A follower answers reads of keys itself, once it has what the leader had committed when it was asked.
  *   <li>When the answer to a change is lost, nobody knows its outcome, so it is not sent again. A read is.
  * </ol>
@@ -105,6 +105,12 @@ class LeaderCalls {
     /** Whether nothing was done because no leader was found. */
     private static boolean isLeaderless(Throwable failure) {
         return failure instanceof EtcdException refused && refused.error() == EtcdError.NO_LEADER;
+    }
+
+    /** Whether nothing was done, for a reason that usually lasts a moment. */
+    private static boolean passes(Throwable failure) {
+        return isLeaderless(failure)
+                || (failure instanceof EtcdException refused && refused.error() == EtcdError.JOINING);
     }
 
     /** Whether the answer to a request cannot take long, so that others may wait for it. */
@@ -172,7 +178,7 @@ class LeaderCalls {
         }
     }
 
-    /** Does something again while it fails since no store leads. */
+    /** Does something again while it fails since no store leads, or since the keys of both APIs are being joined. */
     private Future<byte[]> whenLed(Supplier<Future<byte[]>> attempt) {
         Promise<byte[]> answer = Promise.promise();
         whenLed(attempt, new LeaderWait(vertx), answer);
@@ -181,7 +187,7 @@ class LeaderCalls {
 
     private void whenLed(Supplier<Future<byte[]>> attempt, LeaderWait wait, Promise<byte[]> answer) {
         attempt.get().onComplete(result -> {
-            boolean nothingDone = result.failed() && isLeaderless(result.cause());
+            boolean nothingDone = result.failed() && passes(result.cause());
             if (!nothingDone || !wait.retry(() -> whenLed(attempt, wait, answer))) {
                 answer.handle(result);
             }

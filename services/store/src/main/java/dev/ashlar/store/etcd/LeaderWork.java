@@ -32,11 +32,14 @@ import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
@@ -58,6 +61,8 @@ class LeaderWork {
     private static final int LONG_READS_MAX = 2;
 
     private final Vertx vertx;
+    private final boolean servesEtcd;
+    private final ClusterMap map;
     private final Replicas replicas;
     private final ThisStore store;
     private final Permissions permissions;
@@ -66,8 +71,16 @@ class LeaderWork {
     private final Turns logins;
 
     @Inject
-    LeaderWork(Vertx vertx, Replicas replicas, ThisStore store, Permissions permissions) {
+    LeaderWork(
+            Vertx vertx,
+            StoreConfig config,
+            ClusterMap map,
+            Replicas replicas,
+            ThisStore store,
+            Permissions permissions) {
         this.vertx = vertx;
+        this.servesEtcd = config.etcdPort() != 0;
+        this.map = map;
         this.replicas = replicas;
         this.store = store;
         this.permissions = permissions;
@@ -83,8 +96,21 @@ class LeaderWork {
     /** The local replica if it can answer a request although another store leads. */
     Optional<Replica> reading(Message request) {
         return request instanceof RangeRequest
-                ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES)).filter(Replica::mayAnswerReads)
+                ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
+                        .filter(replica -> replica.mayAnswerReads() && !isJoinDue(replica))
                 : Optional.empty();
+    }
+
+    /** Whether this store, as leader, has to do a {@link KeysJoin} before it answers for the keyspace {@code default}. */
+    boolean isJoinDue(Replica replica) {
+        return servesEtcd
+                && map.shards() == 1
+                && replicas.format() >= KeyspaceSubmission.FORMAT
+                && replica.kv()
+                        .keyspaces()
+                        .get(Keyspaces.DEFAULT)
+                        .filter(Seen::canBeJoined)
+                        .isPresent();
     }
 
     /**
@@ -183,6 +209,9 @@ class LeaderWork {
 
     private Future<Void> permitted(Replica replica, int number, Message request, String login) {
         Seen keyspace = seen(replica, number);
+        if (number == Keyspaces.DEFAULT && isJoinDue(replica)) {
+            throw EtcdError.JOINING.exception();
+        }
         if (permissions.areNeeded()) {
             return Future.succeededFuture(); // The store that was asked has checked the token.
         }

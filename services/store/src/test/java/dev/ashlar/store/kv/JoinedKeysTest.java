@@ -190,6 +190,20 @@ class JoinedKeysTest {
     }
 
     @Test
+    void watchesMissNoChangeWhileKeysAreJoined() throws IOException {
+        etcd(command().setPut(etcdPut("before", "1")));
+        etcd(command().setJoining(Joining.getDefaultInstance()));
+        kv.one(KvFixture.put("meanwhile", "2"));
+
+        List<Event> events = kv.shard.readKeyspace(
+                Keyspaces.DEFAULT, keyspace -> keyspace.changes(1, false, BYTES).events());
+
+        assertThat(events)
+                .extracting(event -> event.getKv().getKey().toStringUtf8())
+                .containsExactly("before", "meanwhile");
+    }
+
+    @Test
     void aTransactionHasOneRevision() throws IOException {
         join();
         long before = etcdRevision();
