@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -25,16 +27,24 @@ final class StateOpenings implements AutoCloseable {
     private static final int OPENERS = 4;
 
     private final ReplicaStorage storage;
-    private final Map<Path, Future<ReplicaStorage.State>> states = new LinkedHashMap<>();
+    private final Map<Path, CompletableFuture<ReplicaStorage.State>> states = new LinkedHashMap<>();
 
     StateOpenings(ReplicaStorage storage, Collection<Path> directories) {
         this.storage = storage;
         ExecutorService openers = Executors.newFixedThreadPool(
                 OPENERS, Thread.ofPlatform().daemon().name("open-", 0).factory());
         for (Path directory : directories) {
-            states.put(directory, openers.submit(() -> storage.openState(directory)));
+            states.put(directory, CompletableFuture.supplyAsync(() -> open(directory), openers));
         }
         openers.shutdown();
+    }
+
+    private ReplicaStorage.State open(Path directory) {
+        try {
+            return storage.openState(directory);
+        } catch (IOException unusable) {
+            throw new CompletionException(unusable);
+        }
     }
 
     /**
@@ -42,14 +52,16 @@ final class StateOpenings implements AutoCloseable {
      * closes the state.
      */
     ReplicaStorage.State take(Path directory) throws IOException {
-        Future<ReplicaStorage.State> state = states.remove(directory);
-        return state == null ? storage.openState(directory) : result(state);
-    }
-
-    private static ReplicaStorage.State result(Future<ReplicaStorage.State> state) throws IOException {
+        Future<ReplicaStorage.State> state = states.get(directory);
+        if (state == null) {
+            return storage.openState(directory);
+        }
         try {
-            return state.get();
+            ReplicaStorage.State opened = state.get();
+            states.remove(directory);
+            return opened;
         } catch (ExecutionException failed) {
+            states.remove(directory);
             switch (failed.getCause()) {
                 case IOException unusable -> throw unusable;
                 case RuntimeException bug -> throw bug;
@@ -61,15 +73,19 @@ final class StateOpenings implements AutoCloseable {
         }
     }
 
+    /**
+     * Waits for every opening, also on an interrupted thread: the storage is closed next, and an opening that still used its
+     * native memory would crash the process.
+     */
     @Override
     public void close() {
-        for (Map.Entry<Path, Future<ReplicaStorage.State>> left : states.entrySet()) {
+        states.forEach((directory, state) -> {
             try {
-                result(left.getValue()).machine().close();
+                state.join().machine().close();
             } catch (IOException | RuntimeException unusable) {
-                LOG.infof("cannot open or close the unused replica %s: %s", left.getKey(), unusable);
+                LOG.infof("cannot open or close the unused replica %s: %s", directory, unusable);
             }
-        }
+        });
         states.clear();
     }
 }
