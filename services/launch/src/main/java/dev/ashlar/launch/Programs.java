@@ -95,13 +95,28 @@ public record Programs(Path home) {
                 + " beside it. " + (release ? "Unpack the release again." : "Run `make native-build` first."));
     }
 
-    /** The command line of a JVM with the jar of a service; {@code more} options come last and win. */
+    /**
+     * The command line of a JVM with a service; {@code more} options come last and win. The JVM uses the {@link StartCache} of
+     * this build, if there is one.
+     */
     public List<String> jvm(Path java, Service service, List<String> more) {
+        List<String> command = javaWithOptions(java, service, more);
+        command.addAll(new StartCache(service, jar(service)).arguments());
+        return List.copyOf(command);
+    }
+
+    /** As {@link #jvm}, with the runnable jar and its class loader, as the images start a service. */
+    public List<String> jvmAsShipped(Path java, Service service, List<String> more) {
+        List<String> command = javaWithOptions(java, service, more);
+        command.addAll(List.of("-jar", jar(service).toString()));
+        return List.copyOf(command);
+    }
+
+    static List<String> javaWithOptions(Path java, Service service, List<String> more) {
         List<String> command = new ArrayList<>(List.of(java.toString(), JvmFlags.heap(service)));
         command.addAll(JvmFlags.of(service));
         command.addAll(more);
-        command.addAll(List.of("-jar", jar(service).toString()));
-        return List.copyOf(command);
+        return command;
     }
 
     /** The command line of the native executable of a service, with the heap of the JVM. */

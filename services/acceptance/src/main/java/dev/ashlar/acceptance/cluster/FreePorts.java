@@ -16,7 +16,7 @@ import dev.ashlar.launch.Ports;
  * must find its ports free. Each test process has a block of ports for itself, also while nothing listens on them: it
  * holds the first port of the block until it ends.
  */
-final class FreePorts {
+public final class FreePorts {
     private static final int LOWEST = 20_000;
     private static final int BLOCKS = 20;
     private static final int BLOCK_PORTS = 600;
@@ -28,7 +28,7 @@ final class FreePorts {
     private FreePorts() {}
 
     /** Returns ports that are free now and were not returned lately. The one after them is for {@link ServerProcess#etcdPort}. */
-    static synchronized Ports take() {
+    public static synchronized Ports take() {
         if (block == null) {
             block = takeBlock();
         }

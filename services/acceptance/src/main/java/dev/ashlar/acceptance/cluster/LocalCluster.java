@@ -63,18 +63,6 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts a cluster with changed settings for its processes. */
     public static LocalCluster start(String name, ClusterSize size, Settings settings) {
-        StartCache.record();
-        return startNow(name, size, settings);
-    }
-
-    /** Starts a cluster and stops its processes cleanly, stores first. */
-    static void startAndStop(String name, ClusterSize size, Settings settings) {
-        LocalCluster cluster = startNow(name, size, settings);
-        cluster.processes.reversed().forEach(ServerProcess::terminateNow);
-        cluster.deleteData();
-    }
-
-    private static LocalCluster startNow(String name, ClusterSize size, Settings settings) {
         try {
             return start(name, size, Files.createTempDirectory("ashlar-" + name + "-"), settings);
         } catch (IOException e) {
@@ -172,9 +160,14 @@ public final class LocalCluster implements AutoCloseable {
                 .findFirst();
     }
 
+    /** Whether a process reports that it is ready. Thread-safe. */
+    public boolean isReady(ServerProcess process) {
+        return questions.isReady(process);
+    }
+
     /** Waits until a restarted process has caught up and reports that it is ready. */
     public void awaitReady(ServerProcess process) {
-        await(process.name() + " to be ready", () -> questions.isReady(process));
+        await(process.name() + " to be ready", () -> isReady(process));
     }
 
     /** Waits until all stores run and the replicas of every shard have the same revision. Works only without load. */

@@ -40,12 +40,10 @@ public interface Settings {
 
     /** How the JVMs start. */
     enum Start {
-        /** With a {@link StartCache} if there is one, else like {@link #AS_SHIPPED}. */
+        /** With the cache of the build if there is one, else like {@link #AS_SHIPPED}. */
         FAST,
         /** With the jar and the class loader of the images. */
-        AS_SHIPPED,
-        /** In a way that allows a cache to be recorded. */
-        RECORDED
+        AS_SHIPPED
     }
 
     default Start start() {

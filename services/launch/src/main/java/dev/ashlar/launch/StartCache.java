@@ -1,0 +1,72 @@
+package dev.ashlar.launch;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The ahead-of-time cache of the JVM for one service (JEP 483), which {@link StartCacheRecorder} makes after a build.
+ *
+ * <p>A cache works only with the JVM's own class loader. The runnable jar starts another one, so a process with a cache gets
+ * the parts of that jar as its class path. A JVM ignores a cache that another JVM has made.
+ *
+ * @param jar the runnable jar of the service
+ */
+record StartCache(Service service, Path jar) {
+    Path file() {
+        return jar.getParent().resolveSibling("start.aot");
+    }
+
+    /** Whether the cache exists and is of this build. */
+    boolean isFresh() {
+        return file().toFile().lastModified() > jar.toFile().lastModified();
+    }
+
+    /** The arguments of {@code java} that start the service: with the cache if it is fresh, else as the images do. */
+    List<String> arguments() {
+        return isFresh() ? withClassPath("-XX:AOTCache=" + file()) : List.of("-jar", jar.toString());
+    }
+
+    /** The arguments of {@code java} that start the service and write a cache when it ends. */
+    List<String> recordingArguments(Path output) {
+        return withClassPath("-XX:AOTCacheOutput=" + output);
+    }
+
+    private List<String> withClassPath(String cacheOption) {
+        List<String> arguments = new ArrayList<>(List.of(cacheOption));
+        arguments.add("-Djava.util.logging.manager=org.jboss.logmanager.LogManager");
+        arguments.addAll(List.of("-cp", classPath(), mainClass()));
+        return arguments;
+    }
+
+    private String mainClass() {
+        return switch (service) {
+            case STORE -> "dev.ashlar.store.lifecycle.StoreMain";
+            case COORDINATOR -> "dev.ashlar.coordinator.boot.CoordinatorMain";
+        };
+    }
+
+    /** Generated and changed classes come before the classes that they replace. */
+    private String classPath() {
+        return Stream.of("quarkus", "app", "lib/boot", "lib/main")
+                .flatMap(directory -> jars(jar.resolveSibling(directory)).stream())
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static List<Path> jars(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".jar"))
+                    .sorted()
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
