@@ -21,7 +21,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: default # where none of it exists: nothing to conflict with
 resources: [../../base/store, ../../parameters]
-components: [../../components/gate, ../../components/zone-spread, ../../components/backup, ../../components/auth, ../../components/tls, ../../components/monitoring, ../../components/etcd, ../../components/keyspaces]
+components: [../../components/gate, ../../components/zone-spread, ../../components/backup, ../../components/auth, ../../components/tls, ../../components/monitoring, ../../components/etcd, ../../components/etcd/client-certificates, ../../components/keyspaces]
 transformers: [../../components/gate/filled-in, ../../components/backup/filled-in]
 Y
 valid "the store with every component" "$every"

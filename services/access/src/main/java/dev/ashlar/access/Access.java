@@ -157,6 +157,11 @@ public final class Access implements AutoCloseable {
         return on ? tokens().find(text) : Optional.of(Token.ANYONE);
     }
 
+    /** The token with the name in a client's certificate; see {@link TokenTable#named}. */
+    public Token tokenNamed(String name) {
+        return tokens().named(name);
+    }
+
     /** The access filter of this process; to be made its first route. */
     public AccessFilter filter(Rules rules, Origins origins) {
         return new AccessFilter(

@@ -26,13 +26,13 @@ import dev.ashlar.acceptance.cluster.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Certificates of the shipped script, and connections that use them. */
-final class TlsFiles {
+public final class TlsFiles {
     private static final int SOCKET_TIMEOUT_MS = 20_000;
 
     private TlsFiles() {}
 
     /** Settings of a cluster whose processes use the certificates of a directory. */
-    static Settings settings(Path directory, SSLContext trust) {
+    public static Settings settings(Path directory, SSLContext trust) {
         return new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
@@ -48,7 +48,7 @@ final class TlsFiles {
         };
     }
 
-    static void makeCertificates(Path directory) throws Exception {
+    public static void makeCertificates(Path directory) throws Exception {
         makeCertificates(directory, "");
     }
 
@@ -68,7 +68,7 @@ final class TlsFiles {
     }
 
     /** A TLS context that trusts the CA of one directory, and presents the certificate of another one, or none. */
-    static SSLContext context(Path believed, Optional<Path> shown) throws IOException, GeneralSecurityException {
+    public static SSLContext context(Path believed, Optional<Path> shown) throws IOException, GeneralSecurityException {
         return context(
                 believed, shown.isPresent() ? new KeyManager[] {OneCertificate.read(shown.get())} : new KeyManager[0]);
     }
@@ -88,7 +88,7 @@ final class TlsFiles {
         return context;
     }
 
-    static HttpClient client(SSLContext context) {
+    public static HttpClient client(SSLContext context) {
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(10))
@@ -107,7 +107,7 @@ final class TlsFiles {
      * Whether the peer port accepts a certificate. With TLS 1.3 the client learns of a refusal only when it reads after
      * the handshake.
      */
-    static boolean isAcceptedByPeerPort(int port, SSLContext context) throws IOException {
+    public static boolean isAcceptedByPeerPort(int port, SSLContext context) throws IOException {
         try (SSLSocket socket = connect(port, context)) {
             socket.setSoTimeout(2_000);
             socket.startHandshake();

@@ -1,9 +1,7 @@
 package dev.ashlar.acceptance.etcd;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
@@ -13,7 +11,6 @@ import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
-import dev.ashlar.acceptance.cluster.Settings;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,25 +29,10 @@ class KeyspaceTokensTest {
 
     @Test
     void aTokenForAKeyspaceCountsThereAlone() throws Exception {
-        tokens = makeTokens("root:admin", "admin:admin@team-a", "writer:write@team-a", "reader:read@team-a:shop/");
-        Settings settings = new Settings() {
-            @Override
-            public void apply(String name, Map<String, String> environment) {
-                EtcdCluster.SETTINGS.apply(name, environment);
-                environment.put(
-                        "ASHLAR_AUTH_TOKENS_FILE",
-                        secrets.resolve("tokens.json").toString());
-                environment.put(
-                        "ASHLAR_AUTH_PEER_TOKEN_FILE",
-                        secrets.resolve("peer-token").toString());
-            }
-
-            @Override
-            public String token() {
-                return tokens.get("root");
-            }
-        };
-        try (LocalCluster cluster = LocalCluster.start("keyspace-tokens", new ClusterSize(1, 1, 1), settings)) {
+        Secrets made = Secrets.make(secrets, "admin:admin@team-a", "writer:write@team-a", "reader:read@team-a:shop/");
+        tokens = made.tokens();
+        try (LocalCluster cluster =
+                LocalCluster.start("keyspace-tokens", new ClusterSize(1, 1, 1), made.withTokens())) {
             ServerProcess store = cluster.stores().getFirst();
             cluster.await(
                     "keyspaces",
@@ -61,6 +43,11 @@ class KeyspaceTokensTest {
                                             .exit()
                                     == 0);
 
+            assertThat(new HostClient("team-a")
+                            .call(store, "cluster/member/list", "{}")
+                            .path("members"))
+                    .as("without a token")
+                    .hasToString("[{\"ID\":\"1\",\"name\":\"ashlar\",\"clientURLs\":[\"http://team-a:2379\"]}]");
             assertThat(message(store, "writer", "team-a", "kv/put", PUT)).isEmpty();
             assertThat(message(store, "writer", "team-a", "kv/compaction", "{\"revision\":2}"))
                     .isEqualTo(DENIED);
@@ -94,21 +81,5 @@ class KeyspaceTokensTest {
     private String message(ServerProcess store, String caller, String keyspace, String call, String body) {
         JsonNode answer = new HostClient(keyspace, tokens.get(caller)).call(store, call, body);
         return answer.path("message").asText();
-    }
-
-    /** The texts of the tokens by their names. */
-    private Map<String, String> makeTokens(String... wanted) throws Exception {
-        String[] command = new String[wanted.length + 2];
-        command[0] = LocalCluster.home()
-                .resolve("gitops/components/auth/make-tokens")
-                .toString();
-        command[1] = secrets.toString();
-        System.arraycopy(wanted, 0, command, 2, wanted.length);
-        Process process = new ProcessBuilder(command).start();
-        String made = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(made).isZero();
-        return made.lines()
-                .map(line -> line.split(": "))
-                .collect(Collectors.toMap(words -> words[0], words -> words[1]));
     }
 }

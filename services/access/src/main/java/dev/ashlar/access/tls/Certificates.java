@@ -2,6 +2,7 @@ package dev.ashlar.access.tls;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -66,6 +67,7 @@ public final class Certificates implements AutoCloseable {
     private final KeyCertOptions shown;
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("certificates").factory());
+    private volatile Optional<ClientAuthorities> clients = Optional.empty();
     private Pem current;
     private String lastProblem = "";
 
@@ -117,6 +119,18 @@ public final class Certificates implements AutoCloseable {
         showing(options);
     }
 
+    /**
+     * Has a server ask its clients for a certificate of the authorities in a file, which is read again like the others. A
+     * client may show none. To be called after {@link #serveApi}, for one server.
+     *
+     * @throws IOException when the file cannot be used
+     */
+    public void askClients(HttpServerOptions options, Path authorities) throws IOException {
+        ClientAuthorities opened = new ClientAuthorities(authorities, trust);
+        options.setClientAuth(ClientAuth.REQUEST).setTrustOptions(TrustOptions.wrap(opened.trust()));
+        clients = Optional.of(opened);
+    }
+
     @Override
     public void close() {
         loop.shutdownNow();
@@ -144,6 +158,9 @@ public final class Certificates implements AutoCloseable {
                 keys.replace(newKeys);
                 current = now;
                 LOG.info("the certificates have been read again");
+            }
+            if (clients.isPresent() && clients.get().refresh()) {
+                LOG.info("the authorities of clients have been read again");
             }
             lastProblem = "";
         } catch (IOException | RuntimeException unusable) {

@@ -29,11 +29,14 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
     private static final int FILE_BYTES_MAX = 1 << 20;
 
     static Pem read(Path directory) throws IOException {
-        return new Pem(bytes(directory, CERTIFICATE), bytes(directory, KEY), bytes(directory, AUTHORITY));
+        return new Pem(
+                bytes(directory.resolve(CERTIFICATE)),
+                bytes(directory.resolve(KEY)),
+                bytes(directory.resolve(AUTHORITY)));
     }
 
-    private static byte[] bytes(Path directory, String name) throws IOException {
-        Path file = directory.resolve(name);
+    /** The content of a file with certificates or a key. */
+    static byte[] bytes(Path file) throws IOException {
         if (!Files.isReadable(file) || Files.size(file) > FILE_BYTES_MAX) {
             throw new IOException(
                     file + " is not there, cannot be read, or has more than " + FILE_BYTES_MAX + " bytes");
@@ -72,6 +75,15 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
 
     /** What believes every authority of the file. */
     X509ExtendedTrustManager trust() throws IOException {
+        return trust(authority, AUTHORITY);
+    }
+
+    /**
+     * A trust manager for the authorities of a file.
+     *
+     * @param name the file's name, for messages
+     */
+    static X509ExtendedTrustManager trust(byte[] authority, String name) throws IOException {
         try {
             KeyStore authorities = KeyStore.getInstance("PKCS12");
             authorities.load(null, null);
@@ -80,13 +92,13 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
                 authorities.setCertificateEntry("authority " + authorities.size(), each);
             }
             if (authorities.size() == 0) {
-                throw new IOException(AUTHORITY + " has no certificate");
+                throw new IOException(name + " has no certificate");
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(authorities);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException unusable) {
-            throw new IOException(AUTHORITY + " cannot be used: " + unusable.getMessage(), unusable);
+            throw new IOException(name + " cannot be used: " + unusable.getMessage(), unusable);
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public final class TokenTable {
     /** No token is valid. */
-    public static final TokenTable EMPTY = new TokenTable(Map.of());
+    public static final TokenTable EMPTY = new TokenTable(Map.of(), Map.of());
 
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(TokenTable::digest);
 
@@ -31,20 +31,30 @@ public final class TokenTable {
     private final Object edition = new Object();
     private final Map<Integer, Entry[]> places;
 
-    private TokenTable(Map<Integer, Entry[]> places) {
+    private final Map<String, Token> byName;
+
+    private TokenTable(Map<Integer, Entry[]> places, Map<String, Token> byName) {
         this.places = places;
+        this.byName = byName;
     }
 
     /** @param byHash valid tokens by the SHA-256 of their text, 32 bytes each */
     static TokenTable of(List<Map.Entry<byte[], Token>> byHash) {
         Map<Integer, Entry[]> places = new HashMap<>();
+        Map<String, Token> byName = new HashMap<>();
         for (Map.Entry<byte[], Token> token : byHash) {
+            if (!token.getValue().isPeer()) {
+                byName.merge(
+                        token.getValue().name(),
+                        token.getValue(),
+                        (one, other) -> one.equals(other) ? one : Token.NOBODY);
+            }
             places.merge(
                     place(token.getKey()),
                     new Entry[] {new Entry(token.getKey().clone(), token.getValue())},
                     TokenTable::append);
         }
-        return new TokenTable(Map.copyOf(places));
+        return new TokenTable(Map.copyOf(places), Map.copyOf(byName));
     }
 
     private static Entry[] append(Entry[] old, Entry[] more) {
@@ -70,6 +80,14 @@ public final class TokenTable {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * The token of a client who has proved its name in another way. It is {@link Token#NOBODY} when no token has the name, or
+     * several that permit different things.
+     */
+    public Token named(String name) {
+        return byName.getOrDefault(name, Token.NOBODY);
     }
 
     /** SHA-256 of a token's text. */

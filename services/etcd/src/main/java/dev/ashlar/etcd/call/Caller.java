@@ -6,14 +6,20 @@ import io.vertx.core.Future;
  * Who sends a request.
  *
  * @param token token that came with the request; empty when there was none
+ * @param certified common name in the client's certificate; empty when it has shown none
  * @param address address of the client
  * @param url base URL that the client used, such as {@code http://store:2379}
  * @param sinceMs when the call began. A login that was valid then is for all of a stream
  * @param gone completes when the client does not wait for the answer any more
  */
-public record Caller(String token, String address, String url, long sinceMs, Future<Void> gone) {
-    /** The same caller with another token. */
+public record Caller(String token, String certified, String address, String url, long sinceMs, Future<Void> gone) {
+    /** Whether the caller shows neither a token nor a certificate. */
+    public boolean isAnonymous() {
+        return token.isEmpty() && certified.isEmpty();
+    }
+
+    /** The same caller with another token, and nothing else to show. */
     public Caller withToken(String other) {
-        return new Caller(other, address, url, sinceMs, gone);
+        return new Caller(other, "", address, url, sinceMs, gone);
     }
 }

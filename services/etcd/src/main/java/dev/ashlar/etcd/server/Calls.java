@@ -29,6 +29,8 @@ import dev.ashlar.etcd.proto.HealthCheckResponse.ServingStatus;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
+import dev.ashlar.etcd.proto.Member;
+import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
@@ -45,6 +47,9 @@ final class Calls {
 
     /** The encoded answer. Fails with an {@link EtcdException}. */
     Future<byte[]> answer(Method method, Message request, Caller caller) {
+        if (method == Method.MEMBER_LIST && backend.asksForTokens() && caller.isAnonymous()) {
+            return Future.succeededFuture(Answers.encode(backend.header(0), onlyMember(caller.url())));
+        }
         try {
             if (Rights.needsLogin(request)) {
                 backend.permit(caller, request);
@@ -55,6 +60,13 @@ final class Calls {
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }
+    }
+
+    /** The members for a client that asks before it logs in, as Patroni does. It learns the URL that it has used. */
+    private static MemberListResponse onlyMember(String url) {
+        return MemberListResponse.newBuilder()
+                .addMembers(Member.newBuilder().setID(1).setName("ashlar").addClientURLs(url))
+                .build();
     }
 
     private Runnable begin(Method method, Message request) {

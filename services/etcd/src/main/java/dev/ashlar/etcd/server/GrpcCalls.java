@@ -43,12 +43,7 @@ final class GrpcCalls {
         Promise<Void> gone = Promise.promise();
         request.response().closeHandler(closed -> gone.tryComplete());
         String token = request.getHeader("token");
-        caller = new Caller(
-                token == null ? "" : token,
-                request.remoteAddress().hostAddress(),
-                request.scheme() + "://" + request.authority(),
-                System.currentTimeMillis(),
-                gone.future());
+        caller = Callers.of(request, token == null ? "" : token, gone.future());
         server.handle(request);
     }
 

@@ -107,12 +107,7 @@ final class JsonCalls {
     private static Caller caller(HttpServerRequest request, Future<Void> gone) {
         String header = request.getHeader("Authorization");
         String token = header == null ? "" : header.startsWith(BEARER) ? header.substring(BEARER.length()) : header;
-        return new Caller(
-                token,
-                request.remoteAddress().hostAddress(),
-                request.scheme() + "://" + request.authority(),
-                System.currentTimeMillis(),
-                gone);
+        return Callers.of(request, token, gone);
     }
 
     // ---- Streams: one JSON object a line

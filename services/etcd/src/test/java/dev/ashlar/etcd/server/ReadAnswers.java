@@ -29,7 +29,7 @@ final class ReadAnswers implements AnswerStream {
 
     /** Who has sent the request. */
     Caller caller() {
-        return new Caller("", "127.0.0.1", "http://localhost", 0, gone.future());
+        return new Caller("", "", "127.0.0.1", "http://localhost", 0, gone.future());
     }
 
     void leave() {

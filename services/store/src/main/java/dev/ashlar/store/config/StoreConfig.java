@@ -42,6 +42,9 @@ public interface StoreConfig {
     @WithDefault("0")
     int etcdPort();
 
+    /** File with the authorities whose certificates are logins for etcd's API, as the token of their common name. */
+    Optional<String> etcdClientCaFile();
+
     /** Directory that declares keyspaces of etcd's API: one file for each, with its quota, such as 2GiB. */
     Optional<String> keyspacesDir();
 

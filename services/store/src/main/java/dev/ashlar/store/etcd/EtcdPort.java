@@ -1,5 +1,7 @@
 package dev.ashlar.store.etcd;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +75,7 @@ public class EtcdPort {
         access.certificates()
                 .ifPresent(certificates ->
                         certificates.serveApi(options.setSsl(true).setUseAlpn(true)));
+        config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {
             int loops = ConfigProvider.getConfig().getValue("quarkus.vertx.event-loops-pool-size", Integer.class);
             server = Optional.of(EtcdServer.open(vertx, options, backends, config.etcdProgressMs(), loops)
@@ -90,6 +93,18 @@ public class EtcdPort {
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new StartRefusedException("interrupted");
+        }
+    }
+
+    private void askForCertificates(HttpServerOptions options, Path authorities) {
+        if (!access.isOn() || access.certificates().isEmpty()) {
+            throw new StartRefusedException("ASHLAR_ETCD_CLIENT_CA_FILE needs tokens, which say what a certificate"
+                    + " permits, and ASHLAR_TLS_DIR; set both, or leave it out");
+        }
+        try {
+            access.certificates().get().askClients(options, authorities);
+        } catch (IOException unusable) {
+            throw new StartRefusedException("ASHLAR_ETCD_CLIENT_CA_FILE: " + unusable.getMessage());
         }
     }
 

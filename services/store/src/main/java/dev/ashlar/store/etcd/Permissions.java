@@ -19,7 +19,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * What callers of etcd's API may do by the tokens of the cluster. A grant for a prefix permits the keys that begin with it, in
- * the keyspace that it names, or else in {@code default}. In a cluster without tokens etcd's users count, whose rights the leader of the keys checks: see {@link LeaderWork}.
+ * the keyspace that it names, or else in {@code default}. A caller who shows a certificate and no token has the token
+ * whose name is in the certificate. In a cluster without tokens etcd's users count, whose rights the leader of the keys
+ * checks: see {@link LeaderWork}.
  */
 @Singleton
 class Permissions {
@@ -55,7 +57,9 @@ class Permissions {
         if (!access.isOn()) {
             return Grants.ALL;
         }
-        Optional<Token> token = access.tokenOf(caller.token());
+        boolean byCertificate = caller.token().isEmpty() && !caller.certified().isEmpty();
+        Optional<Token> token =
+                byCertificate ? Optional.of(access.tokenNamed(caller.certified())) : access.tokenOf(caller.token());
         mayTry(caller, token.map(Token::name).orElse(""));
         if (token.isEmpty()) {
             failed(caller);

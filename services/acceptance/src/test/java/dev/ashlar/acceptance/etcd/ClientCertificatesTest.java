@@ -1,0 +1,93 @@
+package dev.ashlar.acceptance.etcd;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.acceptance.api.TlsFiles;
+import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+
+import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A certificate of the clients' authority is a login for etcd's API, as the token with its common name. */
+class ClientCertificatesTest {
+    private static final String DONE = "revision";
+    private static final String DENIED = "permission denied";
+    private static final String NO_HANDSHAKE = "no handshake";
+
+    @TempDir
+    private Path directory;
+
+    private Secrets secrets;
+    private ServerProcess store;
+
+    @Test
+    void aCertificatePermitsWhatItsTokenPermits() throws Exception {
+        secrets = Secrets.make(directory, "shop:write:shop/");
+        try (LocalCluster cluster =
+                LocalCluster.start("client-certificates", new ClusterSize(1, 1, 1), secrets.withCertificates())) {
+            store = cluster.stores().getFirst();
+            Optional<Path> shop = Optional.of(Secrets.certificate(secrets.clients(), "shop"));
+            cluster.await("the first put", () -> put(shop, "shop/cart").contains(DONE));
+
+            assertThat(put(shop, "other")).contains(DENIED);
+            assertThat(put(Optional.empty(), "shop/cart")).contains("invalid auth token");
+            for (String withoutToken : new String[] {"unknown", "peer"}) {
+                assertThat(put(Optional.of(Secrets.certificate(secrets.clients(), withoutToken)), "shop/cart"))
+                        .contains(DENIED);
+            }
+            assertThat(put(Optional.of(secrets.certs()), "shop/cart"))
+                    .as("the certificate of the stores")
+                    .isEqualTo(NO_HANDSHAKE);
+            assertThat(TlsFiles.isAcceptedByPeerPort(store.ports().peer(), TlsFiles.context(secrets.certs(), shop)))
+                    .isFalse();
+
+            Path next = directory.resolve("next");
+            Optional<Path> renewed = Optional.of(Secrets.certificate(next, "shop"));
+            assertThat(put(renewed, "shop/cart")).isEqualTo(NO_HANDSHAKE);
+            believe(next);
+            cluster.await("the new authority", () -> put(renewed, "shop/cart").contains(DONE));
+            assertThat(put(shop, "shop/cart")).isEqualTo(NO_HANDSHAKE);
+
+            store.kill();
+            believe(secrets.certs());
+            store.start();
+            assertThat(store.awaitExit(60)).isPositive();
+            assertThat(store.logContains("Give clients an authority of their own"))
+                    .isTrue();
+        }
+    }
+
+    private void believe(Path authority) throws IOException {
+        Path copy = Files.copy(authority.resolve("ca.crt"), directory.resolve("copy"));
+        Files.move(copy, secrets.clients().resolve("ca.crt"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** The answer to a put on a new connection. */
+    private String put(Optional<Path> certificate, String key) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + store.etcdPort() + "/v3/kv/put"))
+                .POST(BodyPublishers.ofString("{\"key\":\"" + base64(key) + "\"}"))
+                .build();
+        try (HttpClient client = TlsFiles.client(TlsFiles.context(secrets.certs(), certificate))) {
+            return client.send(request, BodyHandlers.ofString()).body();
+        } catch (IOException refused) {
+            return NO_HANDSHAKE;
+        } catch (GeneralSecurityException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

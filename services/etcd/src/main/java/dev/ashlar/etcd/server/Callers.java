@@ -1,0 +1,61 @@
+package dev.ashlar.etcd.server;
+
+import java.security.Principal;
+import java.util.List;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+
+import dev.ashlar.etcd.call.Caller;
+
+/** The senders of requests, by gRPC and by JSON. */
+final class Callers {
+    /** Key under which a TLS session remembers the name in its certificate. */
+    private static final String NAME = Callers.class.getName();
+
+    private Callers() {}
+
+    /** @param token what the request shows as its token; empty for none */
+    static Caller of(HttpServerRequest request, String token, Future<Void> gone) {
+        return new Caller(
+                token,
+                request.isSSL() ? certified(request.sslSession()) : "",
+                request.remoteAddress().hostAddress(),
+                request.scheme() + "://" + request.authority(),
+                System.currentTimeMillis(),
+                gone);
+    }
+
+    private static String certified(SSLSession session) {
+        if (session.getValue(NAME) instanceof String known) {
+            return known;
+        }
+        String name;
+        try {
+            name = commonName(session.getPeerPrincipal());
+        } catch (SSLPeerUnverifiedException none) {
+            name = "";
+        }
+        session.putValue(NAME, name);
+        return name;
+    }
+
+    /** The common name of a subject; empty unless it has exactly one. */
+    static String commonName(Principal subject) {
+        try {
+            List<Object> names = new LdapName(subject.getName())
+                    .getRdns().stream()
+                            .filter(part -> part.getType().equalsIgnoreCase("CN"))
+                            .map(Rdn::getValue)
+                            .toList();
+            return names.size() == 1 && names.getFirst() instanceof String name ? name : "";
+        } catch (InvalidNameException unreadable) {
+            return "";
+        }
+    }
+}
