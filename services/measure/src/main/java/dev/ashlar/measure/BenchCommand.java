@@ -13,7 +13,10 @@ import dev.ashlar.measure.api.ApiFigures;
 import dev.ashlar.measure.compare.Compare;
 import dev.ashlar.measure.figure.BesideJvm;
 import dev.ashlar.measure.figure.Idle;
+import dev.ashlar.measure.figure.LargeData;
 import dev.ashlar.measure.figure.LeaderKill;
+import dev.ashlar.measure.keyspace.GoClient;
+import dev.ashlar.measure.keyspace.ManyKeyspaces;
 import dev.ashlar.measure.figure.LoadRss;
 import dev.ashlar.measure.figure.Publish;
 import dev.ashlar.measure.figure.Restart;
@@ -30,6 +33,9 @@ import dev.ashlar.measure.figure.Restart;
             Idle.class,
             BesideJvm.class,
             ApiFigures.class,
+            GoClient.class,
+            ManyKeyspaces.class,
+            LargeData.class,
             Publish.class
         },
         description = "Put load on a running cluster and report throughput, latency and CPU.")

@@ -7,6 +7,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.ashlar.bench.grpc.EtcdGrpc;
 import dev.ashlar.bench.http.AshlarHttp;
@@ -21,8 +24,9 @@ import dev.ashlar.measure.report.Machine;
 
 /** The clusters that a list of target names needs, each started once, with empty data below one directory. */
 final class BenchClusters implements AutoCloseable {
-    /** Stores that are asked by etcd's API, with the client and the calls of `etcd-grpc`. */
-    private static final String ASHLAR_BY_ETCD = "ashlar-etcd-api";
+    /** Names of our targets. Those without shards are asked by etcd's API, with the client and the calls of `etcd-grpc`. */
+    static final Pattern OURS =
+            Pattern.compile("(?<cluster>(?<kind>ashlar|native)-(etcd-api|(?<shards>\\d{1,3})))(-(?<way>any|gathered))?");
 
     private static final int ETCD_PORT = 23_790;
     private static final int ASHLAR_PORT = 28_080;
@@ -57,19 +61,16 @@ final class BenchClusters implements AutoCloseable {
     }
 
     private MeasuredTarget contestant(String target) throws InterruptedException {
-        if (target.equals(ASHLAR_BY_ETCD)) {
-            AshlarCluster ashlar = ashlar(target, 1);
-            return new MeasuredTarget(new EtcdGrpc(target, ashlar.etcdMembers()), ashlar);
-        }
-        if (target.startsWith("ashlar-")) {
-            String[] words = target.split("-", -1);
-            String way = words.length == 3 ? words[2] : "";
-            if (words.length > 3 || !List.of("", "any", "gathered").contains(way)) {
-                throw new IllegalArgumentException("no such target: " + target);
-            }
-            AshlarCluster ashlar = ashlar("ashlar-" + words[1], Integer.parseInt(words[1]));
+        Matcher ours = OURS.matcher(target);
+        if (ours.matches()) {
+            AshlarCluster ashlar = ashlar(ours);
+            String way = Objects.requireNonNullElse(ours.group("way"), "");
             int gather = way.equals("gathered") ? GATHER : 0;
-            return new MeasuredTarget(new AshlarHttp(target, ashlar.members(), !way.equals("any"), "", gather), ashlar);
+            return new MeasuredTarget(
+                    ours.group("shards") == null
+                            ? new EtcdGrpc(target, ashlar.etcdMembers())
+                            : new AshlarHttp(target, ashlar.members(), !way.equals("any"), "", gather),
+                    ashlar);
         }
         EtcdCluster etcd = etcd();
         List<InetSocketAddress> all = etcd.members();
@@ -83,13 +84,18 @@ final class BenchClusters implements AutoCloseable {
         return new MeasuredTarget(spoken, etcd);
     }
 
-    private AshlarCluster ashlar(String name, int shards) throws InterruptedException {
+    private AshlarCluster ashlar(Matcher target) throws InterruptedException {
+        String name = target.group("cluster");
         if (clusters.get(name) instanceof AshlarCluster running) {
             return running;
         }
         int port = ASHLAR_PORT + clusters.size() * PORTS_PER_CLUSTER;
-        AshlarCluster.Options options = AshlarCluster.Options.of(home, dir.resolve(name), 3, shards, port);
-        AshlarCluster cluster = AshlarCluster.start(name.equals(ASHLAR_BY_ETCD) ? options.withEtcdApi() : options);
+        AshlarCluster.Options options = AshlarCluster.Options.of(home, dir.resolve(name), 3, 1, port);
+        options = target.group("shards") == null
+                ? options.withEtcdApi()
+                : options.withShards(Integer.parseInt(target.group("shards")));
+        AshlarCluster cluster =
+                AshlarCluster.start(target.group("kind").equals("native") ? options.ofExecutables() : options);
         clusters.put(name, cluster);
         return cluster;
     }
@@ -98,10 +104,8 @@ final class BenchClusters implements AutoCloseable {
         if (clusters.get("etcd") instanceof EtcdCluster running) {
             return running;
         }
-        Path binary = EtcdBinary.find()
-                .orElseThrow(() -> new IllegalStateException("no etcd: set ETCD to its path, or put it on the PATH"));
-        etcdVersion = Machine.firstLineOf(dir, binary.toString(), "--version").replace("etcd Version: ", "");
-        EtcdCluster cluster = EtcdCluster.start(binary, dir.resolve("etcd"), 3, ETCD_PORT);
+        etcdVersion = EtcdBinary.version();
+        EtcdCluster cluster = EtcdCluster.start(EtcdBinary.require(), dir.resolve("etcd"), 3, ETCD_PORT);
         clusters.put("etcd", cluster);
         return cluster;
     }

@@ -1,6 +1,7 @@
 package dev.ashlar.measure.compare;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--workloads",
             split = ",",
-            defaultValue = "put,get,mixed",
+            defaultValue = "put,get",
             description = "default ${DEFAULT-VALUE}")
     List<Workload> workloads;
 
@@ -64,10 +65,10 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--targets",
             split = ",",
-            defaultValue = "ashlar-6,ashlar-1,etcd-grpc,etcd-grpc-leader,etcd-json",
+            defaultValue = "ashlar-1,native-1,etcd-grpc",
             description =
                     "ashlar-N (N shards, to the leader), ashlar-N-any (any store), ashlar-N-gathered (puts share requests, as"
-                            + " in the Java client), ashlar-etcd-api, etcd-grpc, etcd-grpc-leader, etcd-json (default"
+                            + " in the Java client), ashlar-etcd-api, the same with native in place of ashlar, etcd-grpc, etcd-grpc-leader, etcd-json (default"
                             + " ${DEFAULT-VALUE})")
     List<String> targets;
 
@@ -92,12 +93,13 @@ public final class Compare implements Callable<Integer> {
             List<Measured> measured = measure(arena, data.resolve("compare.jsonl"));
             Report report = new Report(measured);
             String ratios = report.ratios();
-            String text = text(arena, data) + ratios;
+            String text = text(arena, data) + ratios + "\n" + report.memory();
             System.out.println(text + "\n" + report.details());
             if (!"none".equals(page) && !ratios.isEmpty()) {
                 Path file = page == null ? home.resolve("docs/benchmarks.md") : Path.of(page);
                 MarkedPage.write(file, "bench:compare", text);
-                System.out.println("written: " + file);
+                Path picture = Files.writeString(file.resolveSibling("benchmarks.svg"), report.picture());
+                System.out.println("written: " + file + ", " + picture);
             }
             return measured.stream().allMatch(m -> m.sum().operations() > 0) ? 0 : 1;
         }

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 
 import dev.ashlar.bench.load.LoadResult;
 import dev.ashlar.bench.load.Workload;
 import dev.ashlar.bench.report.Markdown;
 import dev.ashlar.bench.report.Numbers;
 import dev.ashlar.bench.report.ResultTable;
+import dev.ashlar.measure.report.BarChart;
 
 /** The tables of a comparison. */
 public final class Report {
@@ -82,7 +84,37 @@ public final class Report {
     }
 
     private static boolean isOurs(String target) {
-        return target.startsWith("ashlar");
+        return BenchClusters.OURS.matcher(target).matches();
+    }
+
+    /** A sentence with the most memory that all processes of each target had after a measurement. */
+    public String memory() {
+        return targets.stream()
+                .map(target -> target + " "
+                        + Numbers.mib(all.stream()
+                                .filter(measured -> measured.target().equals(target))
+                                .mapToLong(measured -> measured.sum().servers().rssBytes())
+                                .max()
+                                .orElse(0)))
+                .collect(Collectors.joining(", ", "Memory of all servers in MiB: ", ".\n"));
+    }
+
+    /** The operations a second of every target, as a picture. */
+    public String picture() {
+        BarChart chart = new BarChart(targets);
+        for (Workload workload : workloads) {
+            chart.panel(workload.word() + "s a second");
+            for (int n : clients) {
+                chart.group(
+                        n + (n == 1 ? " client" : " clients"),
+                        targets.stream()
+                                .map(target -> find(target, workload, n)
+                                        .map(measured -> measured.sum().opsPerSecond())
+                                        .orElse(0.0))
+                                .toList());
+            }
+        }
+        return chart.svg();
     }
 
     /** Every figure of every target. */

@@ -31,7 +31,7 @@ import dev.ashlar.measure.process.WorkDirectory;
         description = "Restart a store that holds data, with its disk and without; report the time until it is ready.")
 public final class Restart implements Callable<Integer> {
     private static final int STOP_SECONDS_MAX = 30;
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    private static final Duration LIMIT = Duration.ofMinutes(30);
 
     @Option(names = "--rounds", defaultValue = "3", description = "default ${DEFAULT-VALUE}")
     int rounds;
@@ -45,7 +45,7 @@ public final class Restart implements Callable<Integer> {
     @Mixin
     Filling filling;
 
-    private enum Kind {
+    enum Kind {
         CLEAN("clean stop"),
         KILLED("kill -9"),
         LOST("disk lost, until full strength");
@@ -57,7 +57,7 @@ public final class Restart implements Callable<Integer> {
         }
     }
 
-    private record Times(double stopMs, double readyMs) {}
+    record Times(double stopMs, double readyMs) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -123,7 +123,7 @@ public final class Restart implements Callable<Integer> {
                 / 1000;
     }
 
-    private static Times once(AshlarCluster cluster, int i, Kind kind) throws IOException, InterruptedException {
+    static Times once(AshlarCluster cluster, int i, Kind kind) throws IOException, InterruptedException {
         LocalProcess store = cluster.stores().get(i);
         long start = System.nanoTime();
         if (kind != Kind.CLEAN) {

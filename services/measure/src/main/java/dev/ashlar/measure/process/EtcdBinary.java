@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 
+import dev.ashlar.measure.report.Machine;
+
 /** Finds an etcd: what {@code ETCD} names, else the first on the PATH. */
 public final class EtcdBinary {
     private EtcdBinary() {}
@@ -20,5 +22,15 @@ public final class EtcdBinary {
                 .filter(Files::isExecutable)
                 .map(Path::toAbsolutePath)
                 .findFirst();
+    }
+
+    /** As {@link #find}, for a figure that cannot do without. */
+    public static Path require() {
+        return find().orElseThrow(() -> new IllegalStateException("no etcd: set ETCD to its path, or put it on the PATH"));
+    }
+
+    /** The version of that program, such as {@code 3.7.4}. */
+    public static String version() {
+        return Machine.firstLineOf(Path.of("."), require().toString(), "--version").replace("etcd Version: ", "");
     }
 }

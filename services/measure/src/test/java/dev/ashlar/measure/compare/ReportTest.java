@@ -47,6 +47,20 @@ class ReportTest {
     }
 
     @Test
+    void thePictureHasBarsInProportion() {
+        Measured ours = Measured.of(List.of(result("native-1", 4_000, 0.3, 2_000_000)));
+        Measured theirs = Measured.of(List.of(result("etcd-grpc", 1_000, 0.8, 8_000_000)));
+
+        Report report = new Report(List.of(ours, theirs));
+
+        assertThat(report.picture())
+                .containsPattern("width=\"260\"[^\n]*>4,000<")
+                .containsPattern("width=\"65\"[^\n]*>1,000<");
+        assertThat(report.ratios()).contains("| native-1 ops/s |   p99 |");
+        assertThat(report.memory()).isEqualTo("Memory of all servers in MiB: native-1 100, etcd-grpc 100.\n");
+    }
+
+    @Test
     void etcdsLeaderIsTheBaselineOfAllWhenItWasMeasured() {
         Measured ours = Measured.of(List.of(result("ashlar-6", 3_000, 0.3, 2_000_000)));
         Measured members = Measured.of(List.of(result("etcd-grpc", 1_000, 0.8, 8_000_000)));
