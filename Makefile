@@ -23,12 +23,13 @@ JARS := services/cli/target/ashlar.jar services/store/target/quarkus-app/quarkus
 SOURCES := pom.xml $(wildcard services/*/pom.xml) $(shell find services -path '*/src/main/*' -type f)
 $(if $(filter-out $(wildcard $(JARS)),$(JARS)),$(shell rm -f $(STAMP)))
 
-.PHONY: jdk build test test-modules test-acceptance test-campaigns test-quick test-histories test-contract test-etcd test-etcd-long install-client format settings
+.PHONY: jdk build test test-modules test-acceptance test-campaigns test-quick test-histories test-contract test-etcd test-etcd-long test-etcd-programs install-client format settings
 jdk:
 	@bin/find-jdk >/dev/null 2>&1 || { bin/get-tools jdk; bin/find-jdk >/dev/null; }
 	@command -v mvn >/dev/null || bin/get-tools maven || { echo "Maven (mvn) not found. Install 3.8 or later: apt-get install maven, dnf install maven, brew install maven, sdk install maven." >&2; exit 1; }
 
-build: $(STAMP) ## Build the jars, without tests and quality gates (those run in make test); does nothing when nothing changed
+build: $(STAMP) ## Build the jars and the JVM's caches for a quick start, without tests and quality gates; does nothing when nothing changed
+	@"$(JDK)/bin/java" -XX:TieredStopAtLevel=1 -Dashlar.home="$(CURDIR)" -cp services/launch/target/classes dev.ashlar.launch.StartCacheRecorder
 
 $(STAMP): $(SOURCES) | jdk
 	@echo "Building (the first time Maven fetches its plugins and libraries: some minutes)"
@@ -54,11 +55,11 @@ ACCEPTANCE = $(MVN) test -pl services/common,services/launch,services/client,ser
 # Both run a part of the test classes: those with the tag campaign break one cluster for minutes.
 test-acceptance: build ## The second half: faults, upgrades, backups and the API of clusters of real processes (FORKS)
 	@rm -rf services/acceptance/target/surefire-reports
-	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -DexcludedGroups=campaign -Dacceptance.forks=$(FORKS) -Dashlar.acceptance.record=true
+	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -DexcludedGroups=campaign -Dacceptance.forks=$(FORKS)
 
 test-campaigns: build ## Clusters that lose processes, disks and coordinators for minutes, under load (FORKS, UNTIL)
 	@rm -rf services/acceptance/target/surefire-reports
-	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -Dgroups=campaign $(LIMITED) -Dacceptance.forks=$(FORKS) -Dashlar.acceptance.record=true
+	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -Dgroups=campaign $(LIMITED) -Dacceptance.forks=$(FORKS)
 
 test-quick: jdk ## Quality gates and tests of one module, with fewer random histories: MODULE=store; without it of all but acceptance
 	@rm -rf services/*/target/surefire-reports
@@ -92,6 +93,9 @@ test-etcd: build ## Hold the etcd API against public suites: ETCD_SUITES=PROGRAM
 test-etcd-long: ## The same with the long suites: etcd's own tests, and those of Kubernetes' storage
 	@$(MAKE) --no-print-directory test-etcd SUITES=kubernetes,original
 
+test-etcd-programs: build ## Run Kubernetes' API server and Patroni on the etcd API (KUBE_APISERVER, PATRONI, POSTGRES_BIN, NATIVE=1)
+	$(ACCEPTANCE) -Dtest=KubernetesGuideTest,PatroniGuideTest $(if $(NATIVE),-Dashlar.acceptance.native=true)
+
 install-client: jdk ## Put the Java client into the local Maven repository, for other projects
 	$(MVN) -q -DskipTests -Dquick -Psources flatten:flatten install -pl services/client -am
 
@@ -111,7 +115,7 @@ BENCH_SECONDS ?= 10
 BENCH_WARM_UP ?= 5
 BENCH_BURN_IN ?= 20
 BENCH_ROUNDS ?= 2
-BENCH_TARGETS ?= ashlar-6,ashlar-1,etcd-grpc,etcd-grpc-leader,etcd-json
+BENCH_TARGETS ?= ashlar-1,native-1,etcd-grpc
 BENCH_ARGS ?=
 BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
 	"$(JDK)/bin/java" -jar $(wildcard services/measure/target/ashlar-measure-*.jar)
@@ -125,7 +129,7 @@ test-measure: jdk ## Quality gates and tests of the benchmarks, which the normal
 
 .PHONY: bench-etcd
 
-bench-etcd: measure ## Compare with etcd side by side, into docs/benchmarks.md (BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
+bench-etcd: measure $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP)) ## Compare JVM and native stores with etcd, into docs/benchmarks.md (BENCH_TARGETS, BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
 	$(BENCH) compare --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS) --warm-up $(BENCH_WARM_UP) --burn-in $(BENCH_BURN_IN) \
 	  --rounds $(BENCH_ROUNDS) --targets $(BENCH_TARGETS) $(BENCH_ARGS)
 
@@ -142,6 +146,18 @@ bench-load-rss: measure ## Load 1 GiB through the API: memory of the stores (BEN
 
 bench-idle: measure ## CPU of six idle processes over a minute
 	$(BENCH) idle $(BENCH_ARGS)
+
+.PHONY: bench-go-client bench-keyspaces bench-large
+ETCD_BENCHMARK ?= benchmark
+
+bench-go-client: measure ## etcd's API beside etcd, under etcd's own load generator (ETCD, ETCD_BENCHMARK)
+	$(BENCH) go-client --program "$(ETCD_BENCHMARK)" $(BENCH_ARGS)
+
+bench-keyspaces: measure ## 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
+	$(BENCH) keyspaces $(BENCH_ARGS)
+
+bench-large: measure ## One shard with 1 and 10 GiB: start, lists, expiry, rebuild, backup, restore, memory (needs 60 GiB of disk)
+	$(BENCH) large $(BENCH_ARGS)
 
 .PHONY: bench-api
 bench-api: measure ## Transactions, locks and watches beside etcd's, and what tokens cost, into docs/benchmarks.md (ETCD)

@@ -115,9 +115,10 @@ NATIVE_FORKS ?= 2
 # record of the API), TLS, errors of RocksDB, snapshots, backups, memory, signals. Left out are
 #   tests that start no service                   cluster, commits, documents, history, manifests, tools
 #   rules of consensus, the same code in both     TwinTest, LostCoordinatorDiskTest, EtcdFaultsTest
+#   tests with a make target of their own         KubernetesGuideTest, PatroniGuideTest
 #   the Java client, which is a JVM in both       ClientThroughLeaderKillTest
 NATIVE_WITHOUT = cluster/*Test commits/*Test documents/*Test history/*Test manifests/*Test tools/*Test \
-  rollout/TwinTest etcd/EtcdAfterFinalizeTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
+  rollout/TwinTest etcd/*GuideTest etcd/EtcdAfterFinalizeTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
 NATIVE_TESTS = dev/ashlar/acceptance/**/*Test $(NATIVE_WITHOUT:%=!dev/ashlar/acceptance/%)
 
 test-native: $(NATIVE_STAMP) $(NATIVE_CLI) ## Run the acceptance tests that may end otherwise there against the native executables (NATIVE_ROUNDS, NATIVE_FORKS, UNTIL)
