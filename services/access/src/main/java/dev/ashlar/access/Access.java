@@ -50,6 +50,7 @@ import dev.ashlar.common.dns.Names;
  */
 public final class Access implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Access.class);
+    private static final int FORMAT_WITH_PEER_PROOFS = 3;
 
     private final boolean on;
     private final Optional<TokenFiles> files;
@@ -188,6 +189,21 @@ public final class Access implements AutoCloseable {
         MultiMap headers = request.getHeaders() == null ? MultiMap.caseInsensitiveMultiMap() : request.getHeaders();
         sign(headers);
         return request.setHeaders(headers).setSsl(certificates.isPresent());
+    }
+
+    /** What shows on the Raft port that this is a process of the cluster; empty without tokens. */
+    public String peerProof() {
+        return files.map(known -> TokenTable.proof(known.peerToken())).orElse("");
+    }
+
+    /**
+     * Whether a process may use the Raft port with its {@link #peerProof}. Versions before data format 3 show none, so none is
+     * needed until the cluster is finalized.
+     *
+     * @param dataFormat the format at which the cluster is finalized
+     */
+    public boolean acceptsPeer(String proof, int dataFormat) {
+        return !on || dataFormat < FORMAT_WITH_PEER_PROOFS || tokens().isPeerProof(proof);
     }
 
     /** A client for the other processes, which shows them the certificate of this one. */

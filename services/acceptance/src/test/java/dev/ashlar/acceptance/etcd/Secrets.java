@@ -21,9 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  *
  * @param tokens texts of the tokens by their names; {@code root} is an administrator
  */
-record Secrets(Path directory, Map<String, String> tokens) {
+public record Secrets(Path directory, Map<String, String> tokens) {
     /** @param wanted arguments of {@code make-tokens} */
-    static Secrets make(Path directory, String... wanted) throws IOException, InterruptedException {
+    public static Secrets make(Path directory, String... wanted) throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of(directory.toString(), "root:admin"));
         arguments.addAll(List.of(wanted));
         return new Secrets(
@@ -51,7 +51,7 @@ record Secrets(Path directory, Map<String, String> tokens) {
     }
 
     /** Settings with tokens and plain HTTP. */
-    Settings withTokens() {
+    public Settings withTokens() {
         return settings(Settings.DEFAULT);
     }
 

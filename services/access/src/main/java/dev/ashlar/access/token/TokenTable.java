@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,7 +71,21 @@ public final class TokenTable {
 
     /** Whose token this text is. */
     public Optional<Token> find(String text) {
-        byte[] sha256 = sha256(text);
+        return find(sha256(text));
+    }
+
+    /** Whether a text is the {@link #proof} of a token of the processes. */
+    public boolean isPeerProof(String proof) {
+        return proof.matches("[0-9a-f]{64}")
+                && find(HexFormat.of().parseHex(proof)).filter(Token::isPeer).isPresent();
+    }
+
+    /** A text that shows the knowledge of a token, and is of no use as that token: its hash. */
+    public static String proof(String token) {
+        return HexFormat.of().formatHex(sha256(token));
+    }
+
+    private Optional<Token> find(byte[] sha256) {
         Entry[] candidates = places.get(place(sha256));
         if (candidates != null) {
             for (Entry candidate : candidates) {

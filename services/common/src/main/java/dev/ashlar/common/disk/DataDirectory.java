@@ -64,7 +64,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Path path;
     private final String diskId;
     private final FileChannel lockFile;
-    private int format;
+    private volatile int format;
     private String owner;
     private String cluster;
     private long measuredNanos;
@@ -209,7 +209,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** The format of the data in the directory. */
-    public synchronized int format() {
+    public int format() {
         return format;
     }
 

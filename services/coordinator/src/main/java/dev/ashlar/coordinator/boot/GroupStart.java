@@ -71,7 +71,8 @@ final class GroupStart {
                         config.minFreeBytes(),
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
-                                .orElse(PeerSecurity.NONE)));
+                                .orElse(PeerSecurity.NONE)
+                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format()))));
         if (content.started() && host.storedReplica(ClusterGroup.GROUP_ID) == 0) {
             host.close();
             throw new StartRefusedException("data directory " + data + " belongs to cluster " + formation.clusterId()

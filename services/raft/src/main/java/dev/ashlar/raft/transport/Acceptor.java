@@ -22,7 +22,7 @@ import dev.ashlar.raft.transport.Handshake.Purpose;
  *
  * <ol>
  *   <li>A socket whose data does not begin with the magic is closed without a response.
- *   <li>A peer with another protocol version, cluster or target node, and a process that {@link IncarnationGuard} knows
+ *   <li>A peer without a valid proof, or with another protocol version, cluster or target node, and a process that {@link IncarnationGuard} knows
  *       to be replaced, get the reason before the connection is closed.
  *   <li>A handshake that does not finish in time is closed. When too many are unfinished, the oldest is closed.
  *   <li>A second frame connection of a process replaces its first.
@@ -108,6 +108,10 @@ final class Acceptor {
     }
 
     private Optional<String> reasonToRefuse(Hello hello) {
+        // First, since the other reasons tell the ids of cluster and node.
+        if (!local.options().security().accepts().test(hello.proof())) {
+            return Optional.of("the peer token is missing or wrong");
+        }
         if (!hello.clusterId().equals(local.options().clusterId())) {
             return Optional.of("wrong cluster: this is " + local.options().clusterId());
         }

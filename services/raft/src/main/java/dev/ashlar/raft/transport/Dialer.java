@@ -97,7 +97,8 @@ final class Dialer {
                 local.options().clusterId(),
                 local.options().nodeId(),
                 local.incarnation().get(),
-                nodeId))));
+                nodeId,
+                local.options().security().proof().get()))));
     }
 
     private void check(Handshake.Answer answer, String nodeId, HandshakeReader reader) throws IOException {

@@ -49,8 +49,10 @@ final class Handshake {
      * First message, from the dialling process.
      *
      * @param toNodeId the intended peer, since its address may have been reused by another process
+     * @param proof see {@link dev.ashlar.raft.PeerSecurity}. It comes last: older versions neither write nor read it
      */
-    record Hello(Purpose purpose, String clusterId, String fromNodeId, long incarnation, String toNodeId) {}
+    record Hello(
+            Purpose purpose, String clusterId, String fromNodeId, long incarnation, String toNodeId, String proof) {}
 
     /**
      * Response of the accepting process.
@@ -69,6 +71,9 @@ final class Handshake {
         putText(body, hello.clusterId);
         putText(body, hello.fromNodeId);
         putText(body, hello.toNodeId);
+        if (!hello.proof.isEmpty()) {
+            putText(body, hello.proof);
+        }
         return envelope(body.flip());
     }
 
@@ -84,7 +89,13 @@ final class Handshake {
         try {
             Purpose purpose = Purpose.of(body.get());
             long incarnation = body.getLong();
-            return new Hello(purpose, getText(body), getText(body), incarnation, getText(body));
+            return new Hello(
+                    purpose,
+                    getText(body),
+                    getText(body),
+                    incarnation,
+                    getText(body),
+                    body.hasRemaining() ? getText(body) : "");
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }

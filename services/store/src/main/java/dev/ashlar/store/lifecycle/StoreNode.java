@@ -233,7 +233,8 @@ public class StoreNode {
                         config.minFreeBytes(),
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
-                                .orElse(PeerSecurity.NONE)),
+                                .orElse(PeerSecurity.NONE)
+                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format()))),
                 response.logPosition(),
                 response.soleVoters());
         LOG.infof("%d replicas started", replicas.all().size());
