@@ -119,7 +119,7 @@ public class CoordinatorNode {
             directory.close();
             throw new StartRefusedException(e.getMessage());
         }
-        peers = new Peers(vertx, new Discovery(vertx, config.coordinators()), json, access);
+        peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
         LOG.infof("coordinator %s, data in %s", self(), directory.path());
         var unused = loop.scheduleWithFixedDelay(this::runOnce, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }

@@ -6,6 +6,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -18,24 +22,30 @@ import dev.ashlar.common.Limits;
 /**
  * Discovery of the coordinators' addresses: a fixed list, or the SRV records of their headless Service, which are
  * resolved each time. Vert.x' DNS client is used since it works in a native image. It ignores search domains, so this
- * class tries those of {@code /etc/resolv.conf}.
+ * class tries those of {@code /etc/resolv.conf}. It also takes no answer above 512 bytes, which cuts off the last of five
+ * records in a namespace with a long name. So the names of the other pods are derived from those that it has got.
  */
 public final class Discovery {
     private static final String SRV = "srv:";
     private static final long DNS_TIMEOUT_MS = 2_000;
     private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+    /** URL of a pod of a StatefulSet: what stands before and behind its ordinal. */
+    private static final Pattern POD = Pattern.compile("(http://[^.]+-)\\d+(\\..+)");
 
     private final Vertx vertx;
     private final List<String> fixed;
     private final String srvName;
+    private final int expect;
     private DnsClient dns;
 
     /**
      * Creates the discovery without any DNS query.
      *
      * @param setting base URLs separated by commas, or {@code srv:} and a DNS name
+     * @param expect number of the coordinators
      */
-    public Discovery(Vertx vertx, String setting) {
+    public Discovery(Vertx vertx, String setting, int expect) {
+        this.expect = expect;
         this.vertx = vertx;
         this.srvName = setting.startsWith(SRV) ? setting.substring(SRV.length()).strip() : "";
         this.fixed = srvName.isEmpty()
@@ -57,7 +67,8 @@ public final class Discovery {
             return Future.succeededFuture(List.of());
         }
         return client().resolveSRV(names.get(at))
-                .map(Discovery::urls)
+                .map(records ->
+                        withOtherPods(records.stream().map(Discovery::url).toList(), expect))
                 .otherwise(unknown -> List.of())
                 .compose(found -> found.isEmpty() ? firstKnown(names, at + 1) : Future.succeededFuture(found));
     }
@@ -69,9 +80,19 @@ public final class Discovery {
         return dns;
     }
 
-    private static List<String> urls(List<SrvRecord> records) {
-        return records.stream()
-                .map(srv -> "http://" + srv.target().replaceFirst("\\.$", "") + ":" + srv.port())
+    private static String url(SrvRecord srv) {
+        return "http://" + srv.target().replaceFirst("\\.$", "") + ":" + srv.port();
+    }
+
+    /** The URLs, sorted. When they are fewer than expected, those of the first {@code expect} pods of their set are added. */
+    static List<String> withOtherPods(List<String> found, int expect) {
+        Stream<String> derived = found.stream()
+                .filter(any -> found.size() < expect)
+                .map(POD::matcher)
+                .filter(Matcher::matches)
+                .limit(1)
+                .flatMap(pod -> IntStream.range(0, expect).mapToObj(ordinal -> pod.group(1) + ordinal + pod.group(2)));
+        return Stream.concat(found.stream(), derived)
                 .distinct()
                 .sorted()
                 .limit(Limits.COORDINATORS_MAX + 1L)
