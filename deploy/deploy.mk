@@ -8,7 +8,8 @@ TAG ?= $(REVISION)
 PLAIN_HTTP ?= false
 BASE_JVM_IMAGE ?= docker.io/library/eclipse-temurin:25-jre
 # Of the JVM images; a base image of your own may have one of them alone. Native images are for the machine that builds.
-PLATFORMS ?= $(if $(filter file,$(origin BASE_JVM_IMAGE)),linux/amd64$(comma)linux/arm64,linux/$(if $(filter aarch64 arm64,$(shell uname -m)),arm64,amd64))
+PLATFORMS ?= $(if $(filter file,$(origin BASE_JVM_IMAGE)),linux/amd64$(comma)linux/arm64,$(OWN_PLATFORM))
+OWN_PLATFORM = linux/$(if $(filter aarch64 arm64,$(shell uname -m)),arm64,amd64)
 BASE_NATIVE_IMAGE ?= quay.io/quarkus/ubi9-quarkus-micro-image:2.0
 comma := ,
 GRAALVM_HOME ?=
@@ -48,7 +49,7 @@ ROCKSDB_LIBRARY := $(if $(filter aarch64 arm64,$(shell uname -m)),librocksdbjni-
 NATIVE_LIBRARIES := services/store/target/$(ROCKSDB_LIBRARY) services/coordinator/target/$(ROCKSDB_LIBRARY)
 $(if $(and $(word 2,$(wildcard $(NATIVE_LIBRARIES))),$(word 2,$(wildcard services/store/target/*-runner services/coordinator/target/*-runner))),,$(shell rm -f $(NATIVE_STAMP)))
 
-.PHONY: manifests images chart publish cluster keyspace native-build dist test-dist test-fresh test-native e2e drills release promote rollback scale switch
+.PHONY: manifests images kind-images chart publish cluster keyspace native-build dist test-dist test-fresh test-native e2e drills release promote rollback scale switch
 
 manifests: jdk ## Write the generated Kubernetes manifests to gitops/base
 	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am
@@ -62,6 +63,12 @@ else
 	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(IMAGE_ARGS) -Dquarkus.jib.platforms=$(PLATFORMS)
 endif
 	@echo "Pushed $(REGISTRY)/$(IMAGE_PREFIX)store:$(TAG) and $(REGISTRY)/$(IMAGE_PREFIX)coordinator:$(TAG)"
+
+# For one platform, since a container engine takes no index of images.
+KIND ?= kind
+kind-images: jdk ## Build both images with Docker or Podman, and load them into the nodes of kind (KIND_CLUSTER_NAME)
+	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM)
+	for service in store coordinator; do $(KIND) load docker-image $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) || exit; done
 
 CHART := target/dist/ashlar-chart-$(REVISION).tgz
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -105,6 +106,34 @@ class OverlaysTest {
                         .at("/spec/template/spec/containers/0/image")
                         .asText())
                 .isEqualTo("registry.example/ashlar/store");
+    }
+
+    /** Each component for a kind of cluster, with the parameter that it needs. */
+    @ParameterizedTest
+    @CsvSource({
+        "pull-secret, , imagePullSecrets",
+        "storage-class, 'storageClass: gp3', \"storageClassName\":\"gp3\"",
+        "openshift, , \"port\":5353",
+        "api-server-port, 'apiServerPort: \"8444\"', \"port\":8444",
+        "cluster-domain, 'clusterDomain: example.org', .svc.example.org"
+    })
+    void componentsForOtherClustersTakeEffect(String component, String parameter, String effect) throws Exception {
+        copy(ROOT.resolve("gitops"), directory.resolve("gitops"));
+        Path overlay = directory.resolve("gitops/overlays/current/store");
+        Files.writeString(overlay.resolve("kustomization.yaml"), "  - ../../../components/" + component + "\n", APPEND);
+        if (parameter != null) {
+            Files.writeString(directory.resolve("gitops/parameters/parameters.yaml"), "  " + parameter + "\n", APPEND);
+        }
+
+        assertThat(build(overlay).toString()).contains(effect);
+    }
+
+    @Test
+    void theTrialHasBothServicesWithoutTokens() throws Exception {
+        assertThat(build(ROOT.resolve("gitops/try")))
+                .filteredOn(document -> document.path("kind").asText().equals("StatefulSet"))
+                .hasSize(2)
+                .allSatisfy(set -> assertThat(variables(set)).containsEntry("ASHLAR_AUTH", "off"));
     }
 
     private List<String> paths(String environment) throws Exception {

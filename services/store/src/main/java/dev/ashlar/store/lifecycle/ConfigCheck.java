@@ -1,5 +1,7 @@
 package dev.ashlar.store.lifecycle;
 
+import org.jboss.logging.Logger;
+
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.node.config.SettingProblems;
@@ -42,5 +44,9 @@ final class ConfigCheck {
         problems.range("ASHLAR_VERIFY_EVERY_MS", config.verifyEveryMs(), 0, 30L * 24 * 3600 * 1000);
         problems.range("ASHLAR_VERIFY_BYTES_PER_SECOND", config.verifyBytesPerSecond(), MIB, 1L << 40);
         problems.refuse();
+        if (System.getenv("ASHLAR_READY_LATCH_TIMEOUT_MS") != null) {
+            Logger.getLogger(ConfigCheck.class)
+                    .warn("ASHLAR_READY_LATCH_TIMEOUT_MS has no effect, since stores wait when they stop; remove it");
+        }
     }
 }
