@@ -41,6 +41,8 @@ class ReleasedDataTest {
     private static final String FOLDER = "RELEASED_DATA";
     private static final int PORT_OFFSET = 5_000;
     private static final String STORE = "http://127.0.0.1:" + (8_080 + PORT_OFFSET);
+    private static final String COORDINATOR = "http://127.0.0.1:" + (8_180 + PORT_OFFSET);
+    private static final String ETCD = "http://127.0.0.1:" + (2_379 + PORT_OFFSET);
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private final ObjectMapper json = new ObjectMapper();
@@ -60,7 +62,7 @@ class ReleasedDataTest {
         run("tar", "-C", data, "--use-compress-program=zstd -d --long=27", "-xf", archive + ".tar.zst");
         Path output = data.resolve("output");
 
-        Process cluster = AshlarCli.start(output, "dev", "--port-offset", PORT_OFFSET, "--data", data);
+        Process cluster = AshlarCli.start(output, "dev", "--port-offset", PORT_OFFSET, "--data", data, "--etcd");
         try {
             await().atMost(PATIENCE)
                     .until(() -> !cluster.isAlive() || Files.readString(output).contains("Ready after"));
@@ -82,12 +84,32 @@ class ReleasedDataTest {
             assertThat(json.readTree(repeated.body()).get("revision"))
                     .as("a write that is repeated is not applied again")
                     .isEqualTo(expected.get("once").get("revision"));
+            keyspacesComeWithFinalize();
         } finally {
             cluster.destroy();
             if (!cluster.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
                 cluster.destroyForcibly().waitFor();
             }
         }
+    }
+
+    private void keyspacesComeWithFinalize() throws IOException, InterruptedException {
+        assertThat(etcdPut()).contains("ashlar finalize");
+
+        await().atMost(PATIENCE)
+                .until(() -> AshlarCli.run(COORDINATOR, "finalize").exit() == 0);
+
+        await().atMost(PATIENCE).until(() -> etcdPut().contains("revision"));
+        await().atMost(PATIENCE)
+                .until(() -> AshlarCli.run(STORE, "keyspace", "create", "team").exit() == 0);
+        assertThat(send("GET", "/v1/kv/once", "").body()).isEqualTo("paid");
+    }
+
+    private String etcdPut() throws IOException, InterruptedException {
+        HttpRequest put = HttpRequest.newBuilder(URI.create(ETCD + "/v3/kv/put"))
+                .POST(BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                .build();
+        return http.send(put, BodyHandlers.ofString()).body();
     }
 
     private static Path archives() {

@@ -1,7 +1,9 @@
 package dev.ashlar.acceptance.etcd;
 
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -52,6 +54,22 @@ class EtcdAfterFinalizeTest {
 
             assertThat(restore.exit()).as(restore.output()).isEqualTo(3);
             assertThat(restore.output()).contains("Nothing was sent", "ashlar finalize");
+        }
+    }
+
+    @Test
+    void theyAreThereWhileAStoreWithoutThePortLeads() {
+        try (EtcdCluster etcd = EtcdCluster.startCanary("etcd-canary")) {
+            ServerProcess canary = etcd.cluster().stores().getLast();
+            etcd.cluster().await("the first key", () -> cli(etcd, "put", "old", "value") == 0);
+            etcd.lead(etcd.cluster().stores().getFirst());
+            AtomicReference<JsonNode> first = new AtomicReference<>();
+
+            etcd.cluster().await("an answer", () -> first.updateAndGet(
+                            refused -> etcd.call(canary, "kv/range", "{\"key\":\"b2xk\"}"))
+                    .has("header"));
+
+            assertThat(first.get().path("count").asInt()).isEqualTo(1);
         }
     }
 

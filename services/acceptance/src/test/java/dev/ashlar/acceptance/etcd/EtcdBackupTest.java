@@ -91,6 +91,21 @@ class EtcdBackupTest {
         }
     }
 
+    /** Regression: the keyspace's copy of such a key had no ttl, and took the place of a key that expired meanwhile. */
+    @Test
+    void aKeyWithATimeToLiveIsSavedOnce() {
+        try (EtcdCluster etcd = EtcdCluster.start("etcd-backup-ttl", 1).finalized()) {
+            etcd.put(etcd.cluster().stores().getFirst(), "lasting", "value");
+            assertThat(AshlarCli.run(etcd.cluster(), "put", "short", "value", "--ttl", "1h")
+                            .exit())
+                    .isZero();
+
+            Ran backup = AshlarCli.run(etcd.cluster(), "backup", directory.resolve("ttl.backup"));
+
+            assertThat(backup.output()).containsPattern("2 keys, 1 keys? of etcd's API");
+        }
+    }
+
     private static JsonNode found(EtcdCluster cluster, ServerProcess store, String key) {
         return cluster.call(store, "kv/range", "{\"key\":\"" + base64(key) + "\"}")
                 .path("kvs");

@@ -98,6 +98,16 @@ final class EtcdCluster implements AutoCloseable {
         }
     };
 
+    /** Starts three stores of which only the last has the port, as at the beginning of a rollout. */
+    static EtcdCluster startCanary(String name) {
+        Settings settings = (process, environment) -> {
+            if (process.equals("store-2")) {
+                SETTINGS.apply(process, environment);
+            }
+        };
+        return new EtcdCluster(LocalCluster.start(name, new ClusterSize(3, 1, 1), settings));
+    }
+
     /** Starts three stores. */
     static EtcdCluster start(String name) {
         return start(name, 3);

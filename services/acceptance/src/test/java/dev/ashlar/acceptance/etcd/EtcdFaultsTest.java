@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,7 @@ class EtcdFaultsTest {
     private final Random random = new Random(SEED);
     private final KeyspaceHistory history = new KeyspaceHistory();
     private final AtomicBoolean stop = new AtomicBoolean();
+    private final AtomicInteger renewals = new AtomicInteger();
 
     @Test
     void historiesAreLinearizable() throws InterruptedException {
@@ -78,6 +80,7 @@ class EtcdFaultsTest {
             assertThat(history.problems(
                             watches.stream().map(WatchedHistory::events).toList()))
                     .isEmpty();
+            assertThat(renewals).as("leases were held").hasValueGreaterThan(ROUNDS);
             System.err.println("etcd API: " + history.writes() + " writes and " + history.reads() + " reads through "
                     + ROUNDS + " faults");
         }
@@ -177,6 +180,7 @@ class EtcdFaultsTest {
                 JsonNode answer = etcd.call(any(etcd, own), "lease/keepalive", "{\"ID\":" + lease + "}")
                         .path("result");
                 if (answer.path("TTL").asLong() > 0) {
+                    renewals.incrementAndGet();
                     aliveUntilNanos = nowNanos + TimeUnit.SECONDS.toNanos(TTL_S);
                 }
                 if (!read(etcd, any(etcd, own), key)) {

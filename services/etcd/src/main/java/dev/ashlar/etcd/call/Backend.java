@@ -79,7 +79,7 @@ public interface Backend {
             var unused = grants(caller);
             return load();
         } catch (EtcdException stranger) {
-            return load().store();
+            return load().strangers();
         }
     }
 

@@ -22,53 +22,58 @@ public final class Load {
     private static final long BYTES_MAX = 16 << 20;
     private static final int STREAMS_MAX = 5_000;
     private static final int WATCHES_MAX = 20_000;
+    private static final int KEEP_ALIVES_MAX = 50_000;
 
     private static final int STORE_REQUESTS_MAX = 8_192;
     private static final long STORE_BYTES_MIN = 2 * BYTES_MAX;
     private static final long STORE_BYTES_SHARE = 8;
     private static final int STORE_STREAMS_MAX = 20_000;
     private static final int STORE_WATCHES_MAX = 60_000;
+    private static final int STORE_KEEP_ALIVES_MAX = 200_000;
 
-    private final Optional<Load> store;
+    private final Optional<Load> strangers;
     private final Places requests;
     private final Places bytes;
     private final Places streams;
     private final Places watches;
+    private final Places keepAlives;
     private final Rate rate = new Rate(System.nanoTime());
+    private final Rate keepAliveRate = new Rate(System.nanoTime());
     private final LongAdder begun = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
-    private Load(Optional<Load> store, Places requests, Places bytes, Places streams, Places watches) {
-        this.store = store;
-        this.requests = requests;
-        this.bytes = bytes;
-        this.streams = streams;
-        this.watches = watches;
+    private Load() {
+        requests = Places.of(STORE_REQUESTS_MAX);
+        bytes = Places.of(Math.max(STORE_BYTES_MIN, Runtime.getRuntime().maxMemory() / STORE_BYTES_SHARE));
+        streams = Places.of(STORE_STREAMS_MAX);
+        watches = Places.of(STORE_WATCHES_MAX);
+        keepAlives = Places.of(STORE_KEEP_ALIVES_MAX);
+        strangers = Optional.of(new Load(this, Optional.empty()));
+    }
+
+    /** A part of a store's load. */
+    private Load(Load store, Optional<Load> strangers) {
+        this.requests = store.requests.part(REQUESTS_MAX);
+        this.bytes = store.bytes.part(BYTES_MAX);
+        this.streams = store.streams.part(STREAMS_MAX);
+        this.watches = store.watches.part(WATCHES_MAX);
+        this.keepAlives = store.keepAlives.part(KEEP_ALIVES_MAX);
+        this.strangers = strangers;
     }
 
     /** The load of a whole store. */
     public static Load ofStore() {
-        return new Load(
-                Optional.empty(),
-                Places.of(STORE_REQUESTS_MAX),
-                Places.of(Math.max(STORE_BYTES_MIN, Runtime.getRuntime().maxMemory() / STORE_BYTES_SHARE)),
-                Places.of(STORE_STREAMS_MAX),
-                Places.of(STORE_WATCHES_MAX));
+        return new Load();
     }
 
     /** The load of one more keyspace, as a part of this one. */
     public Load ofKeyspace() {
-        return new Load(
-                Optional.of(this),
-                requests.part(REQUESTS_MAX),
-                bytes.part(BYTES_MAX),
-                streams.part(STREAMS_MAX),
-                watches.part(WATCHES_MAX));
+        return new Load(this, strangers);
     }
 
-    /** The load of the whole store, for clients that may not use the keyspace. */
-    public Load store() {
-        return store.orElse(this);
+    /** The load of all clients that may not use their keyspace. Together they have the limits of one keyspace. */
+    public Load strangers() {
+        return strangers.orElse(this);
     }
 
     /** Requests a second that each store serves for a keyspace; 0 for no limit. */
@@ -80,6 +85,7 @@ public final class Load {
     /** @param requestsPerS 0 for no limit */
     public void limit(int requestsPerS) {
         rate.limit(requestsPerS);
+        keepAliveRate.limit(requestsPerS == 0 ? 0 : Math.max(requestsPerS, REQUESTS_PER_S));
     }
 
     /** Begins a request that waits for nobody. Returns what ends it. */
@@ -99,10 +105,27 @@ public final class Load {
 
     /** Begins a stream, or a request that waits for other clients. Returns what ends it. */
     public Runnable stream() {
-        check(rate.take(System.nanoTime()));
+        return stream(rate);
+    }
+
+    /** Begins a stream of signs of life for leases. They have a rate of their own, so that other requests end no lease. */
+    public Runnable keepAliveStream() {
+        return stream(keepAliveRate);
+    }
+
+    private Runnable stream(Rate limit) {
+        check(limit.take(System.nanoTime()));
         check(streams.take(1));
         begun.increment();
         return () -> streams.free(1);
+    }
+
+    /** Begins a sign of life, which may wait for earlier ones of its stream. Returns what ends it. */
+    public Runnable keepAlive() {
+        check(keepAliveRate.take(System.nanoTime()));
+        check(keepAlives.take(1));
+        begun.increment();
+        return () -> keepAlives.free(1);
     }
 
     /** Begins a watch. */

@@ -72,7 +72,7 @@ final class Calls {
     private Runnable begin(Method method, Message request) {
         // Who needs no login takes nothing from the clients of the keyspace, who have one.
         boolean isClient = Rights.needsLogin(request) || !backend.asksForTokens();
-        Load load = isClient ? backend.load() : backend.load().store();
+        Load load = isClient ? backend.load() : backend.load().strangers();
         boolean waits = method == Method.LOCK || method == Method.CAMPAIGN;
         return waits ? load.stream() : load.request(request.getSerializedSize());
     }
@@ -81,7 +81,7 @@ final class Calls {
         try {
             return switch (method.by()) {
                 case LEADER -> byLeader(method, request, caller);
-                case WAITING -> new Queues(new SubCalls(vertx, backend, caller)).answer(request);
+                case WAITING -> new Queues(new SubCalls(vertx, backend, caller, request)).answer(request);
                 case ANY_STORE -> here(method, request, caller);
                 case STREAM -> Future.failedFuture(EtcdError.NOT_SERVED.exception());
             };

@@ -20,6 +20,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
+import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.state.EtcdError;
 
 /**
@@ -43,6 +44,7 @@ public final class EtcdServer {
      */
     public static Future<EtcdServer> open(
             Vertx vertx, HttpServerOptions options, Backends backends, long progressEveryMs, int eventLoops) {
+        loadMessages();
         EtcdServer server = new EtcdServer(vertx);
         return vertx.deployVerticle(
                         () -> server.new Loop(options, backends, progressEveryMs),
@@ -51,6 +53,13 @@ public final class EtcdServer {
                     server.deployment = id;
                     return server;
                 });
+    }
+
+    /** Loads the hundreds of classes of the messages. On an event loop, the first request would hold up the engine for that. */
+    private static void loadMessages() {
+        for (Method method : Method.values()) {
+            var unused = Json.write(new byte[0], method.answer());
+        }
     }
 
     /** Sends the clients to other stores: watches end, and connections end with their last answer. */

@@ -1,5 +1,7 @@
 package dev.ashlar.etcd.server;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Optional;
 
 import com.google.protobuf.Message;
@@ -12,51 +14,105 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
-/** One client's stream of signs of life for its leases. The answers come in the order of the requests. On one event loop. */
+/**
+ * One client's stream of signs of life for its leases. A client sends those of all its leases on one stream, so several are
+ * under way at a time and share entries of the log. The answers come in the order of the requests. On one event loop.
+ */
 final class KeepAlives implements StreamCalls.Requests {
+    static final int UNDER_WAY_MAX = 64;
+
+    /** A request, and what ends its part of the load. */
+    private record Waiting(Message request, Runnable end) {}
+
     private final Backend backend;
     private final Caller caller;
     private final AnswerStream answers;
     private final Promise<Void> over = Promise.promise();
-    private Future<Void> last = Future.succeededFuture();
+    private final Deque<Waiting> waiting = new ArrayDeque<>();
+    private final Deque<Future<byte[]>> underWay = new ArrayDeque<>();
+    private boolean hasAllRequests;
+    private boolean isProceeding;
 
     /** Throws an {@link EtcdException} when there are too many streams. */
     KeepAlives(Backend backend, Caller caller, AnswerStream answers) {
         this.backend = backend;
         this.caller = caller;
         this.answers = answers;
-        Runnable end = backend.load(caller).stream();
-        over.future().onComplete(now -> end.run());
+        Runnable end = backend.load(caller).keepAliveStream();
+        over.future().onComplete(now -> {
+            end.run();
+            waiting.forEach(left -> left.end().run());
+            waiting.clear();
+        });
         caller.gone().onComplete(left -> over.tryComplete());
+        answers.whenRead(this::proceed);
     }
 
     @Override
     public void receive(Message request) {
-        last = last.compose(before -> ask(request)).map(answer -> {
-            answers.send(answer);
-            return null;
+        if (over.future().isComplete()) {
+            return;
+        }
+        try {
+            backend.permit(caller, request);
+            waiting.add(new Waiting(request, backend.load().keepAlive()));
+            proceed();
+        } catch (EtcdException refused) {
+            end(Optional.of(refused.error()));
+        }
+    }
+
+    @Override
+    public void end() {
+        hasAllRequests = true;
+        proceed();
+    }
+
+    /** Sends the answers that are due, and passes on requests while the client reads its answers. */
+    private void proceed() {
+        if (isProceeding) {
+            return;
+        }
+        isProceeding = true;
+        while (!over.future().isComplete() && (answerNext() || askNext())) {
+            // Each step may make the other possible.
+        }
+        isProceeding = false;
+        if (hasAllRequests && waiting.isEmpty() && underWay.isEmpty()) {
+            end(Optional.empty());
+        }
+    }
+
+    private boolean answerNext() {
+        if (underWay.isEmpty() || !underWay.element().isComplete()) {
+            return false;
+        }
+        Future<byte[]> answer = underWay.remove();
+        if (answer.succeeded()) {
+            answers.send(answer.result());
+        } else {
+            end(Optional.of(Refusals.errorOf(answer.cause())));
+        }
+        return true;
+    }
+
+    private boolean askNext() {
+        if (waiting.isEmpty() || underWay.size() >= UNDER_WAY_MAX || answers.isFull()) {
+            return false;
+        }
+        Waiting next = waiting.remove();
+        Future<byte[]> answer = backend.ask(Method.LEASE_KEEP_ALIVE, next.request(), caller);
+        underWay.add(answer);
+        answer.onComplete(done -> {
+            next.end().run();
+            proceed();
         });
-        last.onFailure(cause -> end(Optional.of(Refusals.errorOf(cause))));
+        return true;
     }
 
     private void end(Optional<EtcdError> error) {
         if (over.tryComplete()) {
             answers.end(error);
         }
-    }
-
-    private Future<byte[]> ask(Message request) {
-        try {
-            backend.permit(caller, request);
-            Runnable end = backend.load().request(request.getSerializedSize());
-            return backend.ask(Method.LEASE_KEEP_ALIVE, request, caller).onComplete(done -> end.run());
-        } catch (EtcdException refused) {
-            return Future.failedFuture(refused);
-        }
-    }
-
-    @Override
-    public void end() {
-        last.onSuccess(all -> end(Optional.empty()));
     }
 }

@@ -74,6 +74,10 @@ final class RangeStream {
     }
 
     private void next(RangeRequest rest) {
+        if (!calls.isPermitted()) {
+            ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
+            return;
+        }
         boolean isShort = revision == 0 && (rest.getLimit() == 0 || rest.getLimit() > FIRST_KEYS);
         backend.part(isShort ? rest.toBuilder().setLimit(FIRST_KEYS).build() : rest, caller)
                 .compose(part -> send(rest, part))

@@ -76,7 +76,9 @@ final class StreamCalls {
             backend.permit(caller, request);
             Checks.check(request);
             Runnable end = backend.load().stream();
-            return answering.to(request, new SubCalls(vertx, backend, caller)).onComplete(done -> end.run());
+            return answering
+                    .to(request, new SubCalls(vertx, backend, caller, request))
+                    .onComplete(done -> end.run());
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }

@@ -18,6 +18,7 @@ import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.WatchStream;
 
 /** Requests and watches of which one call of a client consists. Belongs to one event loop. */
@@ -28,14 +29,32 @@ final class SubCalls {
     private final Vertx vertx;
     private final Backend backend;
     private final Caller caller;
+    private final Message call;
     /** End of the last watch. */
     private Promise<Void> watched = Promise.promise();
 
-    SubCalls(Vertx vertx, Backend backend, Caller caller) {
+    /** @param call the client's request */
+    SubCalls(Vertx vertx, Backend backend, Caller caller, Message call) {
+        this.call = call;
         this.vertx = vertx;
         this.backend = backend;
         this.caller = caller;
         caller.gone().onComplete(left -> watched.tryFail(EtcdError.TIMEOUT.exception()));
+    }
+
+    /** Throws if the client may not make its call any more, as when its token was removed. */
+    private void permit() {
+        backend.permit(caller, call);
+    }
+
+    /** Whether the client may still make its call. */
+    boolean isPermitted() {
+        try {
+            permit();
+            return true;
+        } catch (EtcdException refused) {
+            return false;
+        }
     }
 
     /** The answer to a request for the leader. */
@@ -73,7 +92,9 @@ final class SubCalls {
         WatchStream watch = new WatchStream(backend, vertx.getOrCreateContext(), new WatchStream.Out() {
             @Override
             public void send(WatchResponse answer) {
-                if (answer.getCreated() && answer.getCanceled()) {
+                if (answer.getCanceled() && !isPermitted()) {
+                    ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
+                } else if (answer.getCreated() && answer.getCanceled()) {
                     ended.tryFail(EtcdError.TOO_MANY_REQUESTS.exception());
                 } else if (answer.getCanceled()
                         || answer.getEventsList().stream().anyMatch(isLast)) {
@@ -93,7 +114,7 @@ final class SubCalls {
 
             @Override
             public void permit(WatchRequest request) {
-                // The rights for the whole call were checked.
+                SubCalls.this.permit();
             }
         });
         answers.whenRead(watch::proceed);

@@ -51,7 +51,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
  */
 public final class Keyspace {
     /** Revision of a keyspace without any change, as in etcd. */
-    static final long FIRST_REVISION = 1;
+    public static final long FIRST_REVISION = 1;
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final long SECOND_MS = 1_000;
@@ -251,9 +251,14 @@ public final class Keyspace {
         }
     }
 
-    /** The keys that the last command has changed, with their values; empty for a deleted key. */
-    public Map<ByteString, Optional<ByteString>> changed() {
-        return changed;
+    /**
+     * Returns the keys that the last command has changed, with their values; empty for a deleted key. A second call returns
+     * none: they are in memory alone, so no later command may depend on them (S3).
+     */
+    public Map<ByteString, Optional<ByteString>> takeChanged() {
+        Map<ByteString, Optional<ByteString>> taken = changed;
+        changed = Map.of();
+        return taken;
     }
 
     /** Takes over what a command of the other API has changed, as one revision. */

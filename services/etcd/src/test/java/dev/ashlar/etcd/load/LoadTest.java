@@ -3,10 +3,12 @@ package dev.ashlar.etcd.load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +32,29 @@ class LoadTest {
             assertThat(refused).hasMessage("etcdserver: too many requests");
         }
         return begun;
+    }
+
+    @Test
+    void strangersLeaveStreamsForTheKeyspaces() {
+        Load team = Load.ofStore().ofKeyspace();
+
+        assertThatThrownBy(() -> IntStream.range(0, 20_000).forEach(i -> team.strangers().stream()))
+                .hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
+
+        assertThat(team.stream()).isNotNull();
+    }
+
+    @Test
+    void requestsBeyondTheRateEndNoLease() {
+        Load team = Load.ofStore().ofKeyspace();
+        team.limit(1);
+
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 100).forEach(i -> team.request(1).run()))
+                .hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
+
+        assertThat(team.keepAliveStream()).isNotNull();
+        assertThat(team.keepAlive()).isNotNull();
     }
 
     @Test

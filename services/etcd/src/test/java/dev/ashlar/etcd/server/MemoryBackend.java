@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -41,6 +42,9 @@ final class MemoryBackend implements Backend {
     private final Keyspace keyspace;
     private final Load load = Load.ofStore();
     private final Set<Runnable> listeners = new CopyOnWriteArraySet<>();
+    private final AtomicInteger asked = new AtomicInteger();
+    private volatile Future<Void> answersWaitFor = Future.succeededFuture();
+    private volatile boolean isTokenRemoved;
 
     MemoryBackend() throws IOException {
         keyspace = Keyspace.open(table, 0);
@@ -77,7 +81,8 @@ final class MemoryBackend implements Backend {
     public Future<byte[]> ask(Method method, Message request, Caller caller) {
         try {
             Applied applied = run(request);
-            return Future.succeededFuture(Answers.encode(header(applied.revision()), applied.answer()));
+            asked.incrementAndGet();
+            return answersWaitFor.map(Answers.encode(header(applied.revision()), applied.answer()));
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }
@@ -164,6 +169,19 @@ final class MemoryBackend implements Backend {
 
     @Override
     public Grants grants(Caller caller) {
+        if (isTokenRemoved) {
+            throw EtcdError.INVALID_TOKEN.exception();
+        }
         return Grants.ALL;
+    }
+
+    void removeToken() {
+        isTokenRemoved = true;
+    }
+
+    /** Lets calls for the leader wait until {@code release} is complete. Returns their number so far. */
+    AtomicInteger holdAnswers(Future<Void> release) {
+        answersWaitFor = release;
+        return asked;
     }
 }

@@ -2,10 +2,13 @@ package dev.ashlar.etcd.server;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.LeaderRequest;
 import dev.ashlar.etcd.proto.LeaderResponse;
+import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
+import dev.ashlar.etcd.proto.LeaseKeepAliveResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeRequest.SortOrder;
 import dev.ashlar.etcd.proto.RangeRequest.SortTarget;
@@ -78,6 +83,44 @@ class StreamCallsTest {
         client.leave();
 
         assertThat(client.awaitEnd()).contains(EtcdError.TIMEOUT);
+    }
+
+    @Test
+    void anObservationEndsWithItsToken() throws Exception {
+        backend.put("e/1", "first");
+        call(
+                Method.OBSERVE,
+                LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build());
+        assertThat(leader()).isEqualTo("first");
+
+        backend.removeToken();
+
+        assertThat(client.awaitEnd()).contains(EtcdError.PERMISSION_DENIED);
+    }
+
+    @Test
+    void signsOfLifeAreUnderWayTogetherAndAnsweredInOrder() throws Exception {
+        int leases = 3 * KeepAlives.UNDER_WAY_MAX;
+        Promise<Void> release = Promise.promise();
+        AtomicInteger asked = backend.holdAnswers(release.future());
+        CompletableFuture<Integer> askedAtOnce = new CompletableFuture<>();
+
+        loop.runOnContext(now -> {
+            StreamCalls.Requests requests =
+                    new StreamCalls(vertx, backend, streams).open(Method.LEASE_KEEP_ALIVE, client.caller(), client);
+            for (int id = 1; id <= leases; id++) {
+                requests.receive(LeaseKeepAliveRequest.newBuilder().setID(id).build());
+            }
+            requests.end();
+            askedAtOnce.complete(asked.get());
+            release.complete();
+        });
+
+        assertThat(askedAtOnce.get()).isEqualTo(KeepAlives.UNDER_WAY_MAX);
+        for (int id = 1; id <= leases; id++) {
+            assertThat(LeaseKeepAliveResponse.parseFrom(client.next()).getID()).isEqualTo(id);
+        }
+        assertThat(client.awaitEnd()).isEmpty();
     }
 
     private String leader() throws Exception {

@@ -61,6 +61,8 @@ public class EtcdPort {
      * @throws StartRefusedException when it cannot be opened
      */
     public void open() {
+        // A store without the port may lead, while a rollout has given it to others.
+        join.start();
         if (config.etcdPort() == 0) {
             return;
         }
@@ -84,7 +86,6 @@ public class EtcdPort {
                     .get(WAIT_S, TimeUnit.SECONDS));
             backends.start();
             declared.start();
-            join.start();
             metrics.start();
             LOG.infof("etcd's API is on port %d", config.etcdPort());
         } catch (ExecutionException | TimeoutException failed) {

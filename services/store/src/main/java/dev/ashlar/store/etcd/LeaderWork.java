@@ -32,6 +32,7 @@ import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
@@ -61,7 +62,6 @@ class LeaderWork {
     private static final int LONG_READS_MAX = 2;
 
     private final Vertx vertx;
-    private final boolean servesEtcd;
     private final ClusterMap map;
     private final Replicas replicas;
     private final ThisStore store;
@@ -69,6 +69,8 @@ class LeaderWork {
     private final Turns longReads;
     /** Checks of passwords, which take long on purpose. */
     private final Turns logins;
+
+    private volatile boolean isDefaultNeeded;
 
     @Inject
     LeaderWork(
@@ -79,7 +81,7 @@ class LeaderWork {
             ThisStore store,
             Permissions permissions) {
         this.vertx = vertx;
-        this.servesEtcd = config.etcdPort() != 0;
+        this.isDefaultNeeded = config.etcdPort() != 0;
         this.map = map;
         this.replicas = replicas;
         this.store = store;
@@ -97,20 +99,26 @@ class LeaderWork {
     Optional<Replica> reading(Message request) {
         return request instanceof RangeRequest
                 ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
-                        .filter(replica -> replica.mayAnswerReads() && !isJoinDue(replica))
+                        .filter(replica ->
+                                replica.mayAnswerReads() && apart(replica).isEmpty())
                 : Optional.empty();
     }
 
-    /** Whether this store, as leader, has to do a {@link KeysJoin} before it answers for the keyspace {@code default}. */
+    /**
+     * Whether this store, as leader, has to do a {@link KeysJoin}. Each write costs more after that, so it waits until the
+     * keyspace is needed: this store serves it, another one has sent a request, or a backup has filled it.
+     */
     boolean isJoinDue(Replica replica) {
-        return servesEtcd
-                && map.shards() == 1
-                && replicas.format() >= KeyspaceSubmission.FORMAT
-                && replica.kv()
-                        .keyspaces()
-                        .get(Keyspaces.DEFAULT)
-                        .filter(Seen::canBeJoined)
-                        .isPresent();
+        return apart(replica)
+                .filter(keyspace -> isDefaultNeeded || keyspace.revision() > Keyspace.FIRST_REVISION)
+                .isPresent();
+    }
+
+    /** The keyspace {@code default}, while it should have the keys of {@code /v1/kv} and does not. */
+    private Optional<Seen> apart(Replica replica) {
+        return map.shards() == 1 && replicas.format() >= KeyspaceSubmission.FORMAT
+                ? replica.kv().keyspaces().get(Keyspaces.DEFAULT).filter(Seen::canBeJoined)
+                : Optional.empty();
     }
 
     /**
@@ -209,7 +217,8 @@ class LeaderWork {
 
     private Future<Void> permitted(Replica replica, int number, Message request, String login) {
         Seen keyspace = seen(replica, number);
-        if (number == Keyspaces.DEFAULT && isJoinDue(replica)) {
+        if (number == Keyspaces.DEFAULT && apart(replica).isPresent()) {
+            isDefaultNeeded = true;
             throw EtcdError.JOINING.exception();
         }
         if (permissions.areNeeded()) {

@@ -66,7 +66,7 @@ final class JoinedKeys implements KeyTable.Listener {
 
     /** Must be called after each command of the keyspace. */
     void keyspaceChanged(KeyspaceCommand command) throws IOException {
-        Map<ByteString, Optional<ByteString>> changes = other.keyspace().changed();
+        Map<ByteString, Optional<ByteString>> changes = other.keyspace().takeChanged();
         following = true;
         try {
             for (Map.Entry<ByteString, Optional<ByteString>> change : changes.entrySet()) {

@@ -481,6 +481,10 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         }
     }
 
+    ItemMeta meta(StateView view, String key) throws IOException {
+        return new KeysOfView(view).meta(key);
+    }
+
     <T> T walkView(StateView view, ViewWalk<T> part) throws IOException {
         return walk(view, part::walk);
     }

@@ -13,6 +13,7 @@ import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.state.Hash64;
 import dev.ashlar.raft.state.StateChecksum;
@@ -107,6 +108,18 @@ public final class KvView implements AutoCloseable {
      */
     public List<SavedRow> keyspace(int number, Optional<SavedRow> last) throws IOException {
         return shard.readKeyspace(view, number, keyspace -> keyspace.saved(last));
+    }
+
+    /**
+     * Whether a row of a keyspace is the copy of a key with a ttl in {@code /v1/kv}. A backup leaves such copies out, since
+     * they would outlive the key if it expired during the restore.
+     */
+    public boolean isCopyOfExpiringKey(int number, SavedRow row) throws IOException {
+        String name = JoinedKeys.nameOf(row.getKey().getKv().getKey());
+        return number == Keyspaces.DEFAULT
+                && !name.isEmpty()
+                && shard.meta(view, name).expiresAtMs() != 0
+                && shard.readKeyspace(view, number, Keyspace::isJoined);
     }
 
     /** The next keys of the keyspace {@code default}, in their order, about a mebibyte of them; empty at the end. */

@@ -21,6 +21,7 @@ import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.LeaseExpiry;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.PutRequest;
@@ -201,6 +202,18 @@ class JoinedKeysTest {
         assertThat(events)
                 .extracting(event -> event.getKv().getKey().toStringUtf8())
                 .containsExactly("before", "meanwhile");
+    }
+
+    /** Regression: such a command applied the last write of etcd's API to {@code /v1/kv} once more. */
+    @Test
+    void aCommandAboutAnotherKeyspaceChangesNoKey() throws IOException {
+        join();
+        etcd(command().setPut(etcdPut("key", "old")));
+        kv.one(KvFixture.put("key", "new"));
+
+        etcd(command().setCreation(KeyspaceCreation.newBuilder().setName("team")));
+
+        assertThat(inKv()).isEqualTo(Map.of("key", "new")).isEqualTo(inEtcd());
     }
 
     @Test

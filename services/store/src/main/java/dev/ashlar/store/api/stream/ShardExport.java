@@ -66,7 +66,9 @@ final class ShardExport {
                 !rows.isEmpty();
                 rows = view.keyspace(keyspace, Optional.of(rows.getLast()))) {
             for (SavedRow row : rows) {
-                section.add(BackupItem.ofKeyspace(row.toByteArray()));
+                if (!view.isCopyOfExpiringKey(keyspace, row)) {
+                    section.add(BackupItem.ofKeyspace(row.toByteArray()));
+                }
             }
         }
     }
