@@ -100,7 +100,7 @@ install-client: jdk ## Put the Java client into the local Maven repository, for 
 	$(MVN) -q -DskipTests -Dquick -Psources flatten:flatten install -pl services/client -am
 
 format: jdk ## Format the code and sort imports
-	$(MVN) -q spotless:apply
+	$(MVN) -q -Pmeasure spotless:apply
 
 settings: jdk ## Write the settings of the configuration classes to docs/settings.md
 	$(MVN) -q -Dquick test -pl services/common,services/launch,services/client,services/acceptance -Dtest=SettingsPageTest \

@@ -15,11 +15,11 @@ import dev.ashlar.measure.figure.BesideJvm;
 import dev.ashlar.measure.figure.Idle;
 import dev.ashlar.measure.figure.LargeData;
 import dev.ashlar.measure.figure.LeaderKill;
-import dev.ashlar.measure.keyspace.GoClient;
-import dev.ashlar.measure.keyspace.ManyKeyspaces;
 import dev.ashlar.measure.figure.LoadRss;
 import dev.ashlar.measure.figure.Publish;
 import dev.ashlar.measure.figure.Restart;
+import dev.ashlar.measure.keyspace.GoClient;
+import dev.ashlar.measure.keyspace.ManyKeyspaces;
 
 /** Load against a running cluster; its subcommands are the figures of docs/benchmarks.md. */
 @Command(

@@ -8,6 +8,8 @@ public final class BenchMain {
 
     /** Ends with 0 when the figures stand, 2 for wrong arguments, 1 for anything else. */
     public static void main(String[] arguments) {
+        // The host name chooses the keyspace. The JDK reads this once, with its first HTTP client.
+        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
         System.exit(commandLine().execute(arguments));
     }
 

@@ -20,13 +20,12 @@ import dev.ashlar.measure.process.Cluster;
 import dev.ashlar.measure.process.EtcdBinary;
 import dev.ashlar.measure.process.EtcdCluster;
 import dev.ashlar.measure.process.WorkDirectory;
-import dev.ashlar.measure.report.Machine;
 
 /** The clusters that a list of target names needs, each started once, with empty data below one directory. */
 final class BenchClusters implements AutoCloseable {
     /** Names of our targets. Those without shards are asked by etcd's API, with the client and the calls of `etcd-grpc`. */
-    static final Pattern OURS =
-            Pattern.compile("(?<cluster>(?<kind>ashlar|native)-(etcd-api|(?<shards>\\d{1,3})))(-(?<way>any|gathered))?");
+    static final Pattern OURS = Pattern.compile(
+            "(?<cluster>(?<kind>ashlar|native)-(etcd-api|(?<shards>\\d{1,3})))(-(?<way>any|gathered))?");
 
     private static final int ETCD_PORT = 23_790;
     private static final int ASHLAR_PORT = 28_080;

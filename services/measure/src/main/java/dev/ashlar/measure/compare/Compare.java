@@ -35,7 +35,7 @@ import dev.ashlar.measure.report.MarkedPage;
  *   <li>All clusters are started and stay up; only one is under load at a time. Starting and stopping them between
  *       measurements would be no fairer: a Java server would be measured cold each time, and etcd would pay for opening
  *       its files. What the idle ones use meanwhile is measured and printed.
- *   <li>Every key is written once to each, then each gets the same load for the burn-in time (a JVM compiles in it).
+ *   <li>Every key is written once to each, then each gets the workloads for the burn-in time (a JVM compiles in it).
  *   <li>Rounds: for each workload and number of clients every target in turn; every second round in the opposite order,
  *       so that whatever drifts (disk, neighbours) meets both sides alike. Each measurement has its own warm-up.
  *   <li>Rounds are added up; raw lines are kept.
@@ -49,11 +49,7 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--clients", split = ",", defaultValue = "1,16,64,256", description = "default ${DEFAULT-VALUE}")
     List<Integer> clients;
 
-    @Option(
-            names = "--workloads",
-            split = ",",
-            defaultValue = "put,get",
-            description = "default ${DEFAULT-VALUE}")
+    @Option(names = "--workloads", split = ",", defaultValue = "put,get", description = "default ${DEFAULT-VALUE}")
     List<Workload> workloads;
 
     @Option(names = "--rounds", defaultValue = "2", description = "default ${DEFAULT-VALUE}")
@@ -111,7 +107,10 @@ public final class Compare implements Callable<Integer> {
             say("%s: writing %,d keys, then %d s of load".formatted(contestant.name(), load.keys(), burnInSeconds));
             generator.fill(contestant.target(), 32, List.of());
             if (burnInSeconds > 0) {
-                generator.run(contestant.target(), spec(Workload.MIXED, 32, 0, burnInSeconds), List.of());
+                for (Workload workload : workloads) {
+                    int seconds = Math.ceilDiv(burnInSeconds, workloads.size());
+                    generator.run(contestant.target(), spec(workload, 32, 0, seconds), List.of());
+                }
             }
         }
         Map<String, List<LoadResult>> results = new LinkedHashMap<>();

@@ -82,7 +82,8 @@ public final class BesideJvm implements Callable<Integer> {
             row.addAll(cells);
             row.add(Numbers.times(number(cells.get(1)) / number(cells.get(0))));
             table.add(row);
-            if (!name.contains("p99")) {
+            // The page has the figures of warm stores beside those of etcd.
+            if (!name.contains("p99") && !name.contains("warm")) {
                 shown.add(row);
             }
         });

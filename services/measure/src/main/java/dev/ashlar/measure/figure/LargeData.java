@@ -83,7 +83,11 @@ public final class LargeData implements Callable<Integer> {
             time("load in random order", cluster, () -> load.write("key/", keys, ""));
             time("start after kill -9", cluster, () -> Restart.once(cluster, 0, Restart.Kind.KILLED));
             time("list all keys", cluster, () -> expect(keys, count(url, "key/")));
-            time("list 1,000 keys", cluster, () -> expect(1_000, count(url, BatchLoad.key("key/", keys / 2).substring(0, 11))));
+            time(
+                    "list 1,000 keys",
+                    cluster,
+                    () -> expect(
+                            1_000, count(url, BatchLoad.key("key/", keys / 2).substring(0, 11))));
             time("write, watch and expire 100,000 keys", cluster, () -> expire(url, load));
             time("rebuild a lost disk", cluster, () -> Restart.once(cluster, 1, Restart.Kind.LOST));
             time("backup", cluster, () -> command(url, "backup", backup));
@@ -142,10 +146,9 @@ public final class LargeData implements Callable<Integer> {
             load.write("short/", EXPIRING, "1s");
             expect(1_000, lines.filter("event: delete"::equals).limit(1_000).count());
         }
-        Waiting.until(
-                "the keys to expire",
-                LIMIT,
-                () -> HttpProbe.get(url + "/v1/kv?limit=1&prefix=short/").body().contains("\"items\":[]"));
+        Waiting.until("the keys to expire", LIMIT, () -> HttpProbe.get(url + "/v1/kv?limit=1&prefix=short/")
+                .body()
+                .contains("\"items\":[]"));
     }
 
     private void command(String url, String command, Path file) throws IOException, InterruptedException {

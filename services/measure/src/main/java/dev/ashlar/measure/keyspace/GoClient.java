@@ -85,7 +85,8 @@ public final class GoClient implements Callable<Integer> {
         }
 
         Result plus(Result other) {
-            return new Result(perSecond + other.perSecond, p99Seconds + other.p99Seconds, cpuSeconds + other.cpuSeconds);
+            return new Result(
+                    perSecond + other.perSecond, p99Seconds + other.p99Seconds, cpuSeconds + other.cpuSeconds);
         }
     }
 
@@ -164,6 +165,7 @@ public final class GoClient implements Callable<Integer> {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
         return Result.of(
-                output, ProcessStat.sample(server.cluster().pids()).since(before).cpuSeconds());
+                output,
+                ProcessStat.sample(server.cluster().pids()).since(before).cpuSeconds());
     }
 }

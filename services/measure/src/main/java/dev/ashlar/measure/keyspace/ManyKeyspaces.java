@@ -77,8 +77,6 @@ public final class ManyKeyspaces implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        // The host name chooses the keyspace.
-        System.setProperty("jdk.httpclient.allowRestrictedHeaders", "host");
         measureEtcds(scene.options().dir());
         for (int count : keyspaces) {
             measureKeyspaces(count);
@@ -116,7 +114,11 @@ public final class ManyKeyspaces implements Callable<Integer> {
                     .toList();
             for (Team team : teams) {
                 URI keyspace = uri(cluster.members().getFirst(), "/v1/keyspaces/" + team.host());
-                send(http, HttpRequest.newBuilder(keyspace).PUT(BodyPublishers.noBody()).build());
+                send(
+                        http,
+                        HttpRequest.newBuilder(keyspace)
+                                .PUT(BodyPublishers.noBody())
+                                .build());
             }
             measure(
                     "%,d keyspaces in one %s cluster".formatted(count, executables ? "native" : "JVM"),
@@ -133,8 +135,7 @@ public final class ManyKeyspaces implements Callable<Integer> {
             AtomicLong events = new AtomicLong();
             for (Team team : teams) {
                 send(http, request(team, "kv/txn", firstKeys()));
-                HttpResponse<Stream<String>> watch =
-                        http.send(request(team, "watch", ALL), BodyHandlers.ofLines());
+                HttpResponse<Stream<String>> watch = http.send(request(team, "watch", ALL), BodyHandlers.ofLines());
                 Thread.ofVirtual().start(() -> count(watch.body(), events));
             }
             List<Long> pids = processes.stream().map(LocalProcess::pid).toList();
@@ -186,7 +187,8 @@ public final class ManyKeyspaces implements Callable<Integer> {
     private String put(int key) {
         byte[] value = new byte[VALUE_BYTES];
         random.nextBytes(value);
-        return "{\"key\":\"" + key(key) + "\",\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}";
+        return "{\"key\":\"" + key(key) + "\",\"value\":\""
+                + Base64.getEncoder().encodeToString(value) + "\"}";
     }
 
     private static String key(int number) {

@@ -26,11 +26,13 @@ public final class EtcdBinary {
 
     /** As {@link #find}, for a figure that cannot do without. */
     public static Path require() {
-        return find().orElseThrow(() -> new IllegalStateException("no etcd: set ETCD to its path, or put it on the PATH"));
+        return find().orElseThrow(
+                        () -> new IllegalStateException("no etcd: set ETCD to its path, or put it on the PATH"));
     }
 
     /** The version of that program, such as {@code 3.7.4}. */
     public static String version() {
-        return Machine.firstLineOf(Path.of("."), require().toString(), "--version").replace("etcd Version: ", "");
+        return Machine.firstLineOf(Path.of("."), require().toString(), "--version")
+                .replace("etcd Version: ", "");
     }
 }

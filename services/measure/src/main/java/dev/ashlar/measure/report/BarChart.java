@@ -53,16 +53,11 @@ public final class BarChart {
             height = Math.max(height, draw(panels.get(i), 10 + i * PANEL_WIDTH));
         }
         int width = Math.max(panels.size() * PANEL_WIDTH, series.size() * LEGEND_WIDTH) + 10;
-        return String.format(
-                Locale.ROOT,
-                """
+        return String.format(Locale.ROOT, """
                 <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %1$d %2$d" width="%1$d" font-family="sans-serif" font-size="12">
                 <rect width="%1$d" height="%2$d" fill="#fff"/>
                 %3$s</svg>
-                """,
-                width,
-                height,
-                shapes);
+                """, width, height, shapes);
     }
 
     /** Returns the lower edge of the panel. */
