@@ -103,7 +103,7 @@ public final class EtcdServer {
             HttpServer server = vertx.createHttpServer(options)
                     .connectionHandler(connection -> {
                         connections.add(connection);
-                        gatherAnswers(connection);
+                        prepare(connection);
                         connection.closeHandler(closed -> connections.remove(connection));
                     })
                     .requestHandler(this::handle);
@@ -111,10 +111,12 @@ public final class EtcdServer {
             server.listen().<Void>mapEmpty().onComplete(started);
         }
 
-        /** Has the answers that are ready together leave in one write: a client has one connection for all its calls. */
-        private static void gatherAnswers(HttpConnection connection) {
+        /** A client has one connection for all its calls: answers that are ready together leave in one write. */
+        private static void prepare(HttpConnection connection) {
             if (connection instanceof ConnectionBase base) {
-                base.channel().pipeline().addFirst(new FlushConsolidationHandler(ANSWERS_MAX, true));
+                base.channel()
+                        .pipeline()
+                        .addFirst(new FlushConsolidationHandler(ANSWERS_MAX, true), new CancelledCalls());
             }
         }
 

@@ -448,6 +448,11 @@ public final class Keyspace {
         return answered(answer.build());
     }
 
+    /** Number of the keys of a lease, counted up to a limit. */
+    public int leasedKeys(long lease, int max) throws IOException {
+        return leases.keys(lease, max).size();
+    }
+
     public Applied leases() throws IOException {
         LeaseLeasesResponse.Builder answer = LeaseLeasesResponse.newBuilder();
         for (long lease : leases.all()) {

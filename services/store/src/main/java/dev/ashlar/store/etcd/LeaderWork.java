@@ -239,8 +239,8 @@ class LeaderWork {
         Context context = vertx.getOrCreateContext();
         long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));
         replica.group()
-                .submit(new KeyspaceSubmission(
-                        command.setStampMs(replica.nowMs()).build(), new KeyspaceSubmission.Callback() {
+                .submit(KeyspaceSubmission.of(
+                        replica.kv(), command.setStampMs(replica.nowMs()).build(), new KeyspaceSubmission.Callback() {
                             @Override
                             public void applied(Applied applied) {
                                 context.runOnContext(now -> answer.tryComplete(applied));

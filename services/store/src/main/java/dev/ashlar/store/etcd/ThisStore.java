@@ -74,15 +74,20 @@ class ThisStore {
                 .build();
     }
 
-    /** All stores, each with the URL that the client has used: it goes on with one of them. */
+    /**
+     * This store alone, with the URL that the client has used. Clients go on with the URLs of the members, and only that one
+     * is known to reach them and to mean their keyspace.
+     */
     MemberListResponse members(String url) {
         MemberListResponse.Builder members = MemberListResponse.newBuilder();
         for (StoreInfo store : map.state().stores()) {
-            members.addMembers(Member.newBuilder()
-                    .setID(number(store.name() + "." + store.diskId()))
-                    .setName(store.name())
-                    .addPeerURLs("http://" + store.peerAddress())
-                    .addClientURLs(url));
+            if (number(store.name() + "." + store.diskId()) == member()) {
+                members.addMembers(Member.newBuilder()
+                        .setID(member())
+                        .setName(store.name())
+                        .addPeerURLs("http://" + store.peerAddress())
+                        .addClientURLs(url));
+            }
         }
         return members.build();
     }

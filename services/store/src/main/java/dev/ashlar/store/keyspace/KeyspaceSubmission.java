@@ -22,6 +22,7 @@ public final class KeyspaceSubmission implements Command {
 
     private static final byte KIND = 'K';
     private static final int RECURSION_MAX = 1_000;
+    private static final int FEW_KEYS = 32;
 
     /** Receiver of the outcome. The calls come from the engine thread or the submitter's, and must return at once. */
     public interface Callback {
@@ -33,10 +34,35 @@ public final class KeyspaceSubmission implements Command {
     }
 
     private final KeyspaceCommand command;
+    private final boolean hasFewKeys;
     private final byte[] bytes;
     private final Callback callback;
 
     public KeyspaceSubmission(KeyspaceCommand command, Callback callback) {
+        this(command, false, callback);
+    }
+
+    /**
+     * Creates the submission of a leader. It looks whether a lease that ends has few keys: such ends share entries of the log,
+     * while any other has an entry to itself.
+     */
+    public static KeyspaceSubmission of(KeyspaceReader state, KeyspaceCommand command, Callback callback) {
+        if (!command.hasLeaseRevoke() && !command.hasLeaseExpiry()) {
+            return new KeyspaceSubmission(command, callback);
+        }
+        long lease = command.hasLeaseRevoke()
+                ? command.getLeaseRevoke().getID()
+                : command.getLeaseExpiry().getLease();
+        try {
+            int keys = state.readKeyspace(command.getKeyspace(), keyspace -> keyspace.leasedKeys(lease, FEW_KEYS));
+            return new KeyspaceSubmission(command, keys < FEW_KEYS, callback);
+        } catch (IOException unreadable) {
+            return new KeyspaceSubmission(command, callback);
+        }
+    }
+
+    private KeyspaceSubmission(KeyspaceCommand command, boolean hasFewKeys, Callback callback) {
+        this.hasFewKeys = hasFewKeys;
         this.command = command;
         this.callback = callback;
         byte[] encoded = command.toByteArray();
@@ -75,8 +101,9 @@ public final class KeyspaceSubmission implements Command {
         return switch (command.getRequestCase()) {
             case TXN -> rows(command.getTxn());
             case DELETE_RANGE -> command.getDeleteRange().getRangeEnd().isEmpty() ? 1 : Limits.ENTRY_ROWS_MAX;
+            case LEASE_REVOKE, LEASE_EXPIRY -> hasFewKeys ? FEW_KEYS : Limits.ENTRY_ROWS_MAX;
             // The list of the keyspaces is one row, but a long one.
-            case LEASE_REVOKE, LEASE_EXPIRY, CLEANING, CREATION, DELETION, JOINING -> Limits.ENTRY_ROWS_MAX;
+            case CLEANING, CREATION, DELETION, JOINING -> Limits.ENTRY_ROWS_MAX;
             case RESTORATION -> command.getRestoration().getRowsCount();
             default -> 1;
         };

@@ -55,8 +55,10 @@ final class KeyspaceRound {
             RoundResults results = new RoundResults(due.size());
             for (KeyspaceCommand.Builder command : due) {
                 replica.group()
-                        .submit(new KeyspaceSubmission(
-                                command.setStampMs(replica.nowMs()).build(), results));
+                        .submit(KeyspaceSubmission.of(
+                                replica.kv(),
+                                command.setStampMs(replica.nowMs()).build(),
+                                results));
             }
             return results.allApplied() && !due.isEmpty();
         } catch (IOException | RuntimeException unreadable) {

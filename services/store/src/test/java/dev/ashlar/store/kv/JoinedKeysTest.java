@@ -24,6 +24,7 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.LeaseExpiry;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
+import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
@@ -214,6 +215,21 @@ class JoinedKeysTest {
         etcd(command().setCreation(KeyspaceCreation.newBuilder().setName("team")));
 
         assertThat(inKv()).isEqualTo(Map.of("key", "new")).isEqualTo(inEtcd());
+    }
+
+    @Test
+    void theEndOfALeaseSharesItsEntryUnlessItHasManyKeys() throws IOException {
+        etcd(command().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(60)));
+        KeyspaceCommand revoke = command()
+                .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(7))
+                .build();
+        assertThat(KeyspaceSubmission.of(kv.shard, revoke, null).rows()).isLessThan(Limits.ENTRY_ROWS_MAX / 10);
+
+        for (int i = 0; i < 100; i++) {
+            etcd(command().setPut(etcdPut("key-" + i, "value").setLease(7)));
+        }
+
+        assertThat(KeyspaceSubmission.of(kv.shard, revoke, null).rows()).isEqualTo(Limits.ENTRY_ROWS_MAX);
     }
 
     @Test
