@@ -69,7 +69,7 @@ public final class AshlarClient implements AutoCloseable {
             stale.max().ifPresent(limit -> query.put("max_staleness", limit.toMillis() + "ms"));
         }
         Call call = Call.get(Paths.key(key) + Paths.query(query));
-        Answer answer = consistency instanceof Consistency.Stale ? sender.send(call) : sender.send(call, key);
+        Answer answer = consistency instanceof Consistency.Stale ? sender.send(call) : sender.read(call, key);
         if (Problem.isNotFound(answer)) {
             return Optional.empty();
         }
@@ -82,7 +82,7 @@ public final class AshlarClient implements AutoCloseable {
      * key, or the stores are of a version that does not tell.
      */
     public Optional<Duration> timeToLive(String key) {
-        Answer answer = sender.send(Call.get(Paths.key(key)), key);
+        Answer answer = sender.read(Call.get(Paths.key(key)), key);
         if (Problem.isNotFound(answer)) {
             return Optional.empty();
         }

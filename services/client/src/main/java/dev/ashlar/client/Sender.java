@@ -2,6 +2,7 @@ package dev.ashlar.client;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
@@ -19,6 +20,10 @@ import dev.ashlar.client.route.Leaders;
 final class Sender implements AutoCloseable {
     static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
+    /** Reads under way up to which all go to the leader, who needs no round trip to answer them. */
+    static final int LEADER_READS_MAX = 8;
+
+    private final AtomicInteger reads = new AtomicInteger();
     private final Connection connection;
     private final ApiClient api;
     private final Optional<Leaders> leaders;
@@ -35,6 +40,16 @@ final class Sender implements AutoCloseable {
     /** To the leader of the key's shard. */
     Answer send(Call call, String key) {
         return send(call, route(key), false);
+    }
+
+    /** A linearizable read of this key: to the leader, or to the voters in turn while many are under way. */
+    Answer read(Call call, String key) {
+        boolean isBusy = reads.incrementAndGet() > LEADER_READS_MAX;
+        try {
+            return send(call, isBusy && leaders.isPresent() ? leaders.get().toVoter(key) : route(key), false);
+        } finally {
+            reads.decrementAndGet();
+        }
     }
 
     /** A put or deletion of this key, to the leader of its shard, perhaps with those of other threads. */

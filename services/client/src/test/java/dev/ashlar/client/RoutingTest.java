@@ -1,7 +1,13 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -33,7 +39,8 @@ class RoutingTest {
     private static String cluster(String first, String second, int leader) {
         return """
                 {"stores":[{"name":"store-0","http_address":"%s"},{"name":"store-1","http_address":"%s"}],
-                 "shards":[{"shard":0,"leader_replica":%d,"replicas":[{"store":"store-0.aa","replica":1},{"store":"store-1.bb","replica":2}]}]}
+                 "shards":[{"shard":0,"leader_replica":%d,"replicas":[{"store":"store-0.aa","replica":1,"kind":"voter"},
+                 {"store":"store-1.bb","replica":2,"kind":"voter"}]}]}
                 """.formatted(first, second, leader);
     }
 
@@ -58,6 +65,43 @@ class RoutingTest {
             int before = given.asked.size();
             read(client);
             assertThat(given.asked).hasSize(before);
+        }
+    }
+
+    @Test
+    void manyReadsAtOnceGoToAllVoters() throws Exception {
+        given.cluster(cluster(given.address(), other.address(), 2));
+        other.cluster(cluster(given.address(), other.address(), 2));
+        try (AshlarClient client = client();
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            await(() -> read(client).equals("other"));
+            other.hesitates(Duration.ofMillis(100));
+            List<Callable<String>> many = Collections.nCopies(3 * Sender.LEADER_READS_MAX, () -> read(client));
+
+            Awaitility.await().atMost(LONG).until(() -> {
+                int before = given.asked.size();
+                threads.invokeAll(many);
+                return given.asked.size() > before;
+            });
+
+            assertThat(read(client)).as("a lone read").isEqualTo("other");
+        }
+    }
+
+    @Test
+    void aVoterThatRefusesGetsNoMoreReads() throws Exception {
+        try (ScriptedStore cutOff = new ScriptedStore().refuses(503, "no_leader");
+                AshlarClient client = client();
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            Stream.of(given, cutOff).forEach(store -> store.cluster(cluster(given.address(), cutOff.address(), 1)));
+            given.hesitates(Duration.ofMillis(100));
+            List<Callable<String>> many = Collections.nCopies(3 * Sender.LEADER_READS_MAX, () -> read(client));
+            Awaitility.await().atMost(LONG).until(() -> !threads.invokeAll(many).isEmpty() && !cutOff.asked.isEmpty());
+            int refused = cutOff.asked.size();
+
+            threads.invokeAll(many);
+
+            assertThat(cutOff.asked).hasSize(refused);
         }
     }
 

@@ -9,7 +9,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.client.http.Connection;
@@ -32,12 +34,18 @@ public record LeaderMap(List<InetSocketAddress> stores, List<String> names, List
     /** Asks the servers one after another until one answers; empty when none does. */
     public static Optional<LeaderMap> fetch(HttpClient http, Connection connection, List<URI> servers)
             throws InterruptedException {
+        return view(http, connection, servers).map(LeaderMap::parse);
+    }
+
+    /** The JSON of {@code GET /v1/cluster}, from the first server that answers. */
+    static Optional<JsonValue> view(HttpClient http, Connection connection, List<URI> servers)
+            throws InterruptedException {
         for (URI server : servers) {
             try {
                 HttpResponse<byte[]> answer = http.send(
                         connection.request(server, PATH).timeout(TIMEOUT).build(), BodyHandlers.ofByteArray());
                 if (answer.statusCode() == 200) {
-                    return Optional.of(parse(JsonValue.parse(answer.body())));
+                    return Optional.of(JsonValue.parse(answer.body()));
                 }
             } catch (IOException e) {
                 // The next server may know.
@@ -83,12 +91,31 @@ public record LeaderMap(List<InetSocketAddress> stores, List<String> names, List
         }
         for (JsonValue replica : shard.path("replicas")) {
             if (replica.path("replica").asLong() == leader) {
-                String store = replica.path("store").asText();
-                int dot = store.lastIndexOf('.');
-                return names.indexOf(dot < 0 ? store : store.substring(0, dot));
+                return store(replica, names);
             }
         }
         return -1;
+    }
+
+    private static int store(JsonValue replica, List<String> names) {
+        String store = replica.path("store").asText();
+        int dot = store.lastIndexOf('.');
+        return names.indexOf(dot < 0 ? store : store.substring(0, dot));
+    }
+
+    /** The voters of each shard in the JSON that this map was read from, as indexes into {@code stores}. */
+    Map<Integer, List<Integer>> voters(JsonValue view) {
+        Map<Integer, List<Integer>> voters = new HashMap<>();
+        for (JsonValue shard : view.path("shards")) {
+            for (JsonValue replica : shard.path("replicas")) {
+                int store = store(replica, names);
+                if (store >= 0 && replica.path("kind").asText().equals("voter")) {
+                    voters.computeIfAbsent(shard.path("shard").asInt(), first -> new ArrayList<>())
+                            .add(store);
+                }
+            }
+        }
+        return voters;
     }
 
     /** True when there is at least one shard and every shard has a leader. */

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,11 +19,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Java21;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Route;
 import dev.ashlar.common.key.ShardHash;
 
 /**
- * Routes each key to the leader of its shard.
+ * Routes each key to the leader of its shard, or for a read to one of its voters.
  *
  * <ol>
  *   <li>A thread of its own fetches the map: at the first call, after a sign that it is wrong, and every 30 s. Never
@@ -48,13 +49,18 @@ public final class Leaders implements AutoCloseable {
     private final HttpClient http;
     private final Semaphore wanted = new Semaphore(0);
     private final AtomicInteger first = new AtomicInteger();
+    private final AtomicInteger nextVoter = new AtomicInteger();
     private final Map<URI, Address> addresses = new ConcurrentHashMap<>();
-    private volatile Known known = new Known(LeaderMap.NONE, List.of());
+    /** When each store has last failed a call. */
+    private final Map<URI, Long> refusedNanos = new ConcurrentHashMap<>();
+
+    private volatile Known known = new Known(LeaderMap.NONE, List.of(), Map.of());
+    private volatile boolean spreads;
     private volatile boolean closed;
     private Thread thread;
 
-    /** The map, with the base URL of each store. */
-    private record Known(LeaderMap map, List<URI> urls) {}
+    /** The map, with the base URL of each store and the voters of each shard. */
+    private record Known(LeaderMap map, List<URI> urls, Map<Integer, List<Integer>> voters) {}
 
     /** What is known of an address: it answers, or it failed so many times in a row and may be tried again then. */
     private record Address(boolean answers, int failures, long againNanos) {
@@ -85,6 +91,26 @@ public final class Leaders implements AutoCloseable {
             return new Way(Optional.empty(), "");
         }
         return new Way(Optional.of(now.urls.get(leader)), now.map.names().get(leader));
+    }
+
+    /** The way of a read that any voter of the key's shard may answer. The voters take turns. */
+    public Route toVoter(String key) {
+        if (!spreads) {
+            spreads = true;
+            wanted.release();
+        }
+        Known now = known;
+        List<Integer> voters = now.voters.getOrDefault(shardOf(key), List.of());
+        int voter = voters.isEmpty() ? -1 : voters.get(Math.floorMod(nextVoter.getAndIncrement(), voters.size()));
+        // A follower hands some reads to the leader, which is no sign of a wrong map.
+        return voter >= 0 && serves(now.urls.get(voter)) ? new Way(Optional.of(now.urls.get(voter)), "") : to(key);
+    }
+
+    /** Whether a store answers, and has not refused lately, as one does that is cut off from the others. */
+    private boolean serves(URI url) {
+        Long refused = refusedNanos.get(url);
+        return answers(url)
+                && (refused == null || System.nanoTime() - refused > TimeUnit.MILLISECONDS.toNanos(EVERY_MS));
     }
 
     /** The shard of a key, or -1 while the number of shards is not known. */
@@ -131,6 +157,7 @@ public final class Leaders implements AutoCloseable {
 
         @Override
         public void failed(URI endpoint) {
+            refusedNanos.put(endpoint, System.nanoTime());
             addresses.computeIfPresent(endpoint, (url, address) -> address.answers ? address.failed() : address);
             leaderFailed |= leader.filter(endpoint::equals).isPresent();
             List<URI> endpoints = connection.endpoints();
@@ -144,8 +171,11 @@ public final class Leaders implements AutoCloseable {
         @Override
         public void answered(URI endpoint, Answer answer) {
             boolean asked = leader.filter(endpoint::equals).isPresent();
+            if (asked && answer.status() == 503) {
+                refusedNanos.put(endpoint, System.nanoTime());
+            }
             String by = answer.header("Ashlar-Served-By");
-            if (answer.status() == 503 || (asked && !by.isEmpty() && !by.equals(name))) {
+            if (answer.status() == 503 || (asked && !name.isEmpty() && !by.isEmpty() && !by.equals(name))) {
                 leaderFailed |= asked;
                 wanted.release();
             }
@@ -184,20 +214,25 @@ public final class Leaders implements AutoCloseable {
         List<URI> servers =
                 new ArrayList<>(known.urls.stream().filter(this::answers).toList());
         connection.endpoints().stream().filter(url -> !servers.contains(url)).forEach(servers::add);
-        Optional<LeaderMap> fetched = LeaderMap.fetch(http, connection, servers);
-        if (fetched.isPresent()) {
+        Optional<JsonValue> view = LeaderMap.view(http, connection, servers);
+        if (view.isPresent()) {
+            LeaderMap map = LeaderMap.parse(view.get());
             String scheme = connection.endpoints().get(0).getScheme();
-            List<URI> urls = fetched.get().stores().stream()
-                    .map(store -> url(scheme, store))
-                    .toList();
-            known = new Known(fetched.get(), urls);
+            List<URI> urls =
+                    map.stores().stream().map(store -> url(scheme, store)).toList();
+            known = new Known(map, urls, map.voters(view.get()));
             addresses.keySet().retainAll(urls);
+            refusedNanos.keySet().retainAll(urls);
         }
-        Set<URI> asked = new HashSet<>(addresses.keySet());
+        Set<URI> asked = new LinkedHashSet<>();
         known.map.leaderOfShard().stream()
                 .filter(leader -> leader >= 0)
                 .map(known.urls::get)
                 .forEach(asked::add);
+        asked.addAll(addresses.keySet());
+        if (spreads) {
+            known.voters.values().forEach(voters -> voters.forEach(voter -> asked.add(known.urls.get(voter))));
+        }
         for (URI url : asked) {
             look(url);
         }
