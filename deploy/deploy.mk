@@ -36,7 +36,8 @@ IMAGE_ARGS = -Dquarkus.container-image.push=true -Dquarkus.container-image.insec
   -Dquarkus.jib.base-jvm-image=$(BASE_JVM_IMAGE) -Dquarkus.jib.base-native-image=$(BASE_NATIVE_IMAGE)
 
 # Like the stamp of the jars. `native-build` builds again when its arguments differ from the last ones; the other targets take what is there.
-NATIVE_BUILD_ARGS = $(strip $(if $(NATIVE_LEVEL),-Dquarkus.native.additional-build-args-append=-O$(NATIVE_LEVEL)) $(NATIVE_ARGS))
+NATIVE_BUILD_ARGS = $(strip $(if $(NATIVE_LEVEL),-Dquarkus.native.additional-build-args-append=-O$(NATIVE_LEVEL)) \
+  $(if $(filter b,$(NATIVE_LEVEL)),-Dashlar-build.inlining=) $(NATIVE_ARGS))
 NATIVE_STAMP := target/native.stamp
 ifneq ($(filter native-build,$(MAKECMDGOALS)),)
 ifneq ($(strip $(shell cat $(NATIVE_STAMP) 2>/dev/null)),$(strip $(NATIVE_BUILD_ARGS) .))

@@ -53,6 +53,8 @@ public record ClusterPlan(int stores, int coordinators, int shards, Path data, P
         environment.put("QUARKUS_HTTP_PORT", Integer.toString(own.http()));
         environment.put("QUARKUS_MANAGEMENT_HOST", "127.0.0.1");
         environment.put("QUARKUS_MANAGEMENT_PORT", Integer.toString(own.management()));
+        // As in the images: each thread that scans would keep the memory of a whole cache.
+        environment.put("MALLOC_ARENA_MAX", "2");
         // People read these logs.
         environment.put("QUARKUS_LOG_CONSOLE_JSON_ENABLED", "false");
         environment.put("QUARKUS_CONSOLE_COLOR", "false");
