@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -56,6 +57,27 @@ class EtcdApiTest {
             leader.start();
             etcd.cluster().awaitReady(leader);
             assertThat(etcd.get(leader, "key")).isEqualTo("after the kill");
+        }
+    }
+
+    /** Regression: a new leader went on from the time of the last write, so each change of the leader renewed every lease. */
+    @Test
+    void aLeaseRunsOnWhileNobodyWritesAndTheLeaderChanges() {
+        try (EtcdCluster etcd = EtcdCluster.start("etcd-idle-lease").finalized()) {
+            ServerProcess leader = etcd.cluster().leaderOf("any");
+            ServerProcess other = etcd.cluster().stores().stream()
+                    .filter(store -> store != leader)
+                    .findFirst()
+                    .orElseThrow();
+            etcd.call(leader, "lease/grant", "{\"ID\":1,\"TTL\":1000}");
+            LongSupplier left = () -> etcd.call(other, "lease/timetolive", "{\"ID\":1}")
+                    .path("TTL")
+                    .asLong(1_000);
+            etcd.cluster().await("six seconds of the lease to pass", () -> left.getAsLong() < 994);
+
+            etcd.lead(other);
+
+            assertThat(left.getAsLong()).isLessThan(997);
         }
     }
 

@@ -26,6 +26,8 @@ import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 final class KeyspaceRound {
     private static final Logger LOG = Logger.getLogger(KeyspaceRound.class);
     private static final int LEASES_MAX = 256;
+    /** Silence of the log after which the time is recorded: in every second round. Clients see what is left of a lease in seconds. */
+    private static final long STAMP_MS = 750;
 
     /** Rows of expired leases stay as deleted rows for a while. A search passes over them only now and then. */
     private static final long WHOLE_SEARCH_MS = 60_000;
@@ -96,7 +98,19 @@ final class KeyspaceRound {
                 looks.put(number, new Look(seen.get(), found.nextMs));
             }
         }
-        return due;
+        return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
+    }
+
+    /**
+     * A command that changes nothing but records the leader's time, if any keyspace has a lease. The next leader continues from
+     * that time, so a lease that nobody renews also ends while leaders come and go.
+     */
+    private List<KeyspaceCommand.Builder> stamp() {
+        return looks.entrySet().stream()
+                .filter(look -> look.getValue().nextMs != Long.MAX_VALUE)
+                .limit(1)
+                .map(look -> cleaning(look.getKey()))
+                .toList();
     }
 
     /** Nothing is due in a keyspace that has not changed until its next lease ends. */
