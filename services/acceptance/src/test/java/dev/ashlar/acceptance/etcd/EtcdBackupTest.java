@@ -1,5 +1,8 @@
 package dev.ashlar.acceptance.etcd;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
@@ -89,6 +92,73 @@ class EtcdBackupTest {
             assertThat(again.output()).contains("2 were there; 3 keys of etcd's API");
             assertThat(target.get(store, "later")).isEqualTo("new");
         }
+    }
+
+    @Test
+    void aSnapshotOfAKeyspaceComesBackInARunningCluster() throws Exception {
+        try (EtcdCluster etcd = EtcdCluster.start("etcd-snapshot", 1).finalized()) {
+            ServerProcess store = etcd.cluster().stores().getFirst();
+            etcd.put(store, "key", "of default");
+            assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "create", "team")
+                            .exit())
+                    .isZero();
+            String key = "{\"key\":\"" + base64("key") + "\"";
+            TEAM.call(store, "kv/put", key + ",\"value\":\"" + base64("x".repeat(100_000)) + "\"}");
+            JsonNode saved = TEAM.call(store, "kv/range", key + "}").path("kvs");
+
+            Path file = snapshot(TEAM, store);
+
+            assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("of default");
+            assertThat(AshlarCli.run(etcd.cluster(), "restore", file).output()).contains("has other data");
+            assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "delete", "team")
+                            .exit())
+                    .isZero();
+            Ran restore = AshlarCli.run(etcd.cluster(), "restore", file);
+            assertThat(restore.exit()).as(restore.output()).isZero();
+            assertThat(TEAM.call(store, "kv/range", key + "}").path("kvs")).isEqualTo(saved);
+            assertThat(etcd.get(store, "key")).isEqualTo("of default");
+
+            long reached = revision(TEAM.call(store, "kv/put", key + "}"));
+            assertThat(AshlarCli.run(etcd.cluster(), "restore", file).output()).contains("has other data");
+            assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "delete", "team")
+                            .exit())
+                    .isZero();
+            assertThat(AshlarCli.run(etcd.cluster(), "restore", file).exit()).isZero();
+            assertThat(revision(TEAM.call(store, "kv/range", key + "}")))
+                    .as("no revision comes twice")
+                    .isGreaterThan(reached);
+        }
+    }
+
+    @Test
+    void aSnapshotOfDefaultHasTheKeysOfBothApis() throws Exception {
+        Path file;
+        try (EtcdCluster source = EtcdCluster.start("etcd-snapshot-source", 1).finalized()) {
+            assertThat(AshlarCli.run(source.cluster(), "put", "own", "kept").exit())
+                    .isZero();
+            assertThat(AshlarCli.run(source.cluster(), "keyspace", "create", "team")
+                            .exit())
+                    .isZero();
+            file = snapshot(
+                    new HostClient("localhost"), source.cluster().stores().getFirst());
+        }
+        try (EtcdCluster target = EtcdCluster.start("etcd-snapshot-target", 1).finalized()) {
+            Ran restore = AshlarCli.run(target.cluster(), "restore", file);
+
+            assertThat(restore.exit()).as(restore.output()).isZero();
+            assertThat(AshlarCli.run(target.cluster(), "get", "own").output()).isEqualTo("kept");
+            assertThat(target.get(target.cluster().stores().getFirst(), "own")).isEqualTo("kept");
+            assertThat(AshlarCli.run(target.cluster(), "keyspace", "ls").output())
+                    .doesNotContain("team");
+        }
+    }
+
+    private static long revision(JsonNode answer) {
+        return answer.path("header").path("revision").asLong();
+    }
+
+    private Path snapshot(HostClient client, ServerProcess store) throws IOException {
+        return Files.write(directory.resolve("keyspace.snapshot"), client.snapshot(store));
     }
 
     /** Regression: the keyspace's copy of such a key had no ttl, and took the place of a key that expired meanwhile. */

@@ -1,11 +1,16 @@
 package dev.ashlar.acceptance.etcd;
 
 import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -51,6 +56,33 @@ record HostClient(String host, String token) {
                     .onClose(() -> close(socket));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The file of a snapshot. It ends with its SHA-256, which tells that it is complete. */
+    byte[] snapshot(ServerProcess store) throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        try (Stream<JsonNode> answers = stream(store, "maintenance/snapshot", "{}")) {
+            for (Iterator<JsonNode> parts = answers.iterator(); !isComplete(file.toByteArray()); ) {
+                JsonNode part = parts.next();
+                if (!part.has("result")) {
+                    throw new IOException(part.toString());
+                }
+                file.write(part.path("result").path("blob").binaryValue());
+            }
+        }
+        return file.toByteArray();
+    }
+
+    private static boolean isComplete(byte[] file) {
+        try {
+            int hash = file.length - 32;
+            return hash % 512 == 0
+                    && Arrays.equals(
+                            MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(file, hash)),
+                            Arrays.copyOfRange(file, hash, file.length));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.ashlar.acceptance.etcd;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -53,6 +54,13 @@ class KeyspaceTokensTest {
                     .isEqualTo(DENIED);
             assertThat(message(store, "admin", "team-a", "kv/compaction", "{\"revision\":2}"))
                     .isEmpty();
+            assertThat(message(store, "writer", "team-a", "maintenance/snapshot", "{}"))
+                    .isEqualTo(DENIED);
+            assertThat(new HostClient("team-a", tokens.get("admin")).snapshot(store))
+                    .asString(StandardCharsets.ISO_8859_1)
+                    .contains("shop/cart");
+            assertThat(message(store, "admin", "default", "maintenance/snapshot", "{}"))
+                    .isEqualTo(DENIED);
             assertThat(message(store, "reader", "team-a", "kv/range", KEY)).isEmpty();
             assertThat(message(store, "reader", "team-a", "kv/range", OTHER)).isEqualTo(DENIED);
             assertThat(message(store, "reader", "team-a", "kv/put", PUT)).isEqualTo(DENIED);

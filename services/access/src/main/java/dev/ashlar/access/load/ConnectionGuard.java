@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 import io.netty.bootstrap.ChannelInitializerExtension;
 import io.netty.buffer.ByteBuf;
@@ -42,6 +43,8 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     private static final long BODY_BYTES_MIN = 64;
     private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 
+    private static volatile BiConsumer<ChannelHandlerContext, Runnable> beforeFirstRead = (first, requestRead) -> {};
+
     private record Client(int port, InetAddress address) {}
 
     private final int perClientMax = perClientMax(System.getenv().getOrDefault(SETTING, ""));
@@ -51,6 +54,14 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     /** To be called before anything listens. */
     public static void install() {
         System.setProperty("io.netty.bootstrap.extensions", "serviceload");
+    }
+
+    /**
+     * Has a task run for each connection before its first byte is read; there is only one. The task gets the first handler of
+     * the connection, and what it must call for each request that it keeps from the HTTP decoder.
+     */
+    public static void beforeFirstRead(BiConsumer<ChannelHandlerContext, Runnable> task) {
+        beforeFirstRead = task;
     }
 
     /**
@@ -97,6 +108,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     /** The first handler of a connection: it sees the bytes as they come. */
     private final class Guard extends ChannelInboundHandlerAdapter {
         private final Heads heads = new Heads();
+        private boolean hasRead;
         private long bytes;
         private long bytesThen;
         private long bytesThenNanos;
@@ -122,6 +134,10 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof ByteBuf part) {
+                if (!hasRead) {
+                    hasRead = true;
+                    beforeFirstRead.accept(context, () -> heads.headSinceNanos = 0);
+                }
                 bytes += part.readableBytes();
                 if (!heads.watching && context.pipeline().context(DECODER) != null) {
                     heads.watching = true;
@@ -135,6 +151,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         }
 
         private void look(ChannelHandlerContext context) {
+            if (context.pipeline().context(DECODER) == null) {
+                return; // The connection speaks another protocol.
+            }
             long now = System.nanoTime();
             if (heads.headSinceNanos != 0 && !heads.inBody && now - heads.headSinceNanos > HEAD_NANOS_MAX) {
                 context.close();

@@ -27,8 +27,20 @@ public final class KeyspaceRestore {
 
     /** Begins, unless the backup has none. Fails before anything is changed when the cluster does not take one of them. */
     public void begin(Set<String> keyspaces) throws InterruptedException {
+        check(keyspaces, true);
+        if (!keyspaces.isEmpty()) {
+            putAll(List.of(rows.begin()));
+        }
+    }
+
+    /**
+     * Fails when the cluster does not take one of the keyspaces. Changes nothing.
+     *
+     * @param goOn whether a keyspace may have what an earlier restore of this backup has put
+     */
+    public void check(Set<String> keyspaces, boolean goOn) throws InterruptedException {
         for (String keyspace : keyspaces) {
-            Answer answer = send(rows.question(keyspace));
+            Answer answer = send(goOn ? rows.question(keyspace) : KeyspaceRows.questionWhetherNew(keyspace));
             if (!KeyspaceRows.isYes(answer.status())) {
                 throw new CliException(
                         ExitCode.REFUSED,
@@ -36,9 +48,6 @@ public final class KeyspaceRestore {
                                 + " of etcd's API, which this cluster does not take. Nothing was sent: "
                                 + Problem.of(answer).getMessage());
             }
-        }
-        if (!keyspaces.isEmpty()) {
-            putAll(List.of(rows.begin()));
         }
     }
 

@@ -46,9 +46,11 @@ public final class RestoreCommand implements Command {
                                 + " anything is sent. Then every key is created. A cluster that holds keys is refused."
                                 + " Kept are values, content types and what is left of times to live. Revisions (ETags) go"
                                 + " on above those of the backup if the cluster is finalized; otherwise they begin anew.",
+                        "What etcdctl snapshot save has written of a keyspace other than default needs no empty cluster:"
+                                + " only that keyspace must be new or deleted.",
                         "It is not atomic: what an interrupted restore has put stays, and --resume goes on with the"
                                 + " rest.")
-                .argument("FILE", "What ashlar backup or ashlar recover has written; - is standard input.")
+                .argument("FILE", "A backup, or a snapshot of a keyspace; - is standard input.")
                 .flag(
                         "--resume",
                         "Write only the keys that are missing, after an interrupted restore or a deletion. Keys that are there"
@@ -92,11 +94,13 @@ public final class RestoreCommand implements Command {
                     ExitCode.REFUSED, source + " cannot be restored, nothing was sent: " + FileTrouble.of(failed));
         }
         KeyspaceRestore keyspace = new KeyspaceRestore(root.stores(), whole.header());
-        if (!resume) {
+        if (whole.isSnapshotOfOtherKeyspace()) {
+            keyspace.check(whole.keyspaces(), resume);
+        } else if (resume) {
+            keyspace.begin(whole.keyspaces());
+        } else {
             refuseData();
-        }
-        keyspace.begin(whole.keyspaces());
-        if (!resume) {
+            keyspace.begin(whole.keyspaces());
             beginAbove(whole.restoredAbove());
         }
         Progress progress = new Progress(root.terminal().err(), "restore");

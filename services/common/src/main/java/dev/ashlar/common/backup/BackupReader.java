@@ -20,7 +20,7 @@ import dev.ashlar.common.Limits;
  *   <li>The constructor reads the header. {@link #next} returns the items of one frame at a time, and an empty list at
  *       the end.
  *   <li>Only after the empty list is the backup known to be complete: every frame, every section, the manifest and the
- *       hash of the file match, and nothing follows. A caller that must not act on an incomplete backup reads it twice.
+ *       hash of the file match, and nothing follows but the end of a snapshot. A caller that must not act on an incomplete backup reads it twice.
  *   <li>Any defect causes a {@link BackupException}.
  * </ol>
  *
@@ -35,6 +35,7 @@ public final class BackupReader {
     private final List<ShardSummary> shards = new ArrayList<>();
     private SectionCheck section = new SectionCheck(0);
     private boolean whole;
+    private boolean isSnapshot;
     private final Set<String> keyspaces = new LinkedHashSet<>();
     private long etcdKeys;
 
@@ -87,6 +88,14 @@ public final class BackupReader {
     /** Number of keys of etcd's API that were read. */
     public long etcdKeys() {
         return etcdKeys;
+    }
+
+    /** Whether the whole file was a snapshot with one keyspace other than {@code default}, and with nothing else. */
+    public boolean isSnapshotOfOtherKeyspace() {
+        return isSnapshot
+                && keyspaces.size() == 1
+                && !keyspaces.contains(KeyspaceRows.DEFAULT)
+                && shards.stream().allMatch(shard -> shard.items() == 0);
     }
 
     /** Whether the whole backup was read and verified. */
@@ -159,13 +168,15 @@ public final class BackupReader {
         } catch (IOException cut) {
             throw manifest.malformed();
         }
-        byte[] hash = in.getMessageDigest().digest();
-        in.on(false);
+        byte[] hash = Sha256.soFar(in.getMessageDigest());
         Frame end = Frame.read(in);
         if (end.type() != Frame.END || !Arrays.equals(end.payload(), hash)) {
             throw new BackupException("the hash of the file does not match: the backup is damaged");
         }
-        if (in.read() != -1) {
+        in.on(false);
+        byte[] rest = in.readNBytes(SnapshotEnd.BYTES_MAX + 1);
+        isSnapshot = rest.length > 0;
+        if (isSnapshot && !SnapshotEnd.matches(rest, in.getMessageDigest())) {
             throw new BackupException("there is data after the end of the backup: the backup is damaged");
         }
         whole = true;

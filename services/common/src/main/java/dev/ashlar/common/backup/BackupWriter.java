@@ -1,5 +1,6 @@
 package dev.ashlar.common.backup;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -18,13 +19,15 @@ public final class BackupWriter {
     /** Version of the file format. */
     public static final int FORMAT_VERSION = 1;
 
+    private final Counted counted;
     private final DigestOutputStream out;
     private final BackupHeader header;
     private final List<ShardSummary> shards = new ArrayList<>();
 
     /** Writes the header. {@code out} should be buffered, and stays open. */
     public BackupWriter(OutputStream out, BackupHeader header) throws IOException {
-        this.out = new DigestOutputStream(out, Sha256.digest());
+        this.counted = new Counted(out);
+        this.out = new DigestOutputStream(counted, Sha256.digest());
         this.header = header;
         this.out.write(MAGIC);
         this.out.write(FORMAT_VERSION >>> 8);
@@ -79,10 +82,36 @@ public final class BackupWriter {
                     }
                 })
                 .writeTo(out);
-        byte[] hash = out.getMessageDigest().digest();
-        out.on(false);
-        new Frame(Frame.END, hash).writeTo(out);
+        new Frame(Frame.END, Sha256.soFar(out.getMessageDigest())).writeTo(out);
         out.flush();
         return List.copyOf(shards);
+    }
+
+    /** Ends the file as clients of etcd expect it of a snapshot. */
+    public void finishAsSnapshot() throws IOException {
+        finish();
+        SnapshotEnd.write(counted, counted.bytes, out.getMessageDigest());
+        counted.flush();
+    }
+
+    /** Stream that counts its bytes. */
+    private static final class Counted extends FilterOutputStream {
+        private long bytes;
+
+        Counted(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(int one) throws IOException {
+            out.write(one);
+            bytes++;
+        }
+
+        @Override
+        public void write(byte[] many, int from, int length) throws IOException {
+            out.write(many, from, length);
+            bytes += length;
+        }
     }
 }

@@ -42,6 +42,11 @@ public final class KeyspaceRows {
         return new Request("POST", "/v1/keyspaces/" + name + "/rows" + query + "&check=true", NOTHING);
     }
 
+    /** A {@linkplain #question question} whose answer is no, too, when this very backup was restored there before. */
+    public static Request questionWhetherNew(String name) {
+        return new Request("POST", "/v1/keyspaces/" + name + "/rows?backup=none.0&check=true", NOTHING);
+    }
+
     /** Whether an answer with this status to a {@linkplain #question question} means yes. A missing keyspace is created later. */
     public static boolean isYes(int status) {
         return status == NO_CONTENT || status == NOT_FOUND;

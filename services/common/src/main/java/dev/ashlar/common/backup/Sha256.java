@@ -14,4 +14,13 @@ final class Sha256 {
             throw new IllegalStateException(impossible);
         }
     }
+
+    /** The hash of what a digest has had, which can take more afterwards. */
+    static byte[] soFar(MessageDigest digest) {
+        try {
+            return ((MessageDigest) digest.clone()).digest();
+        } catch (CloneNotSupportedException impossible) {
+            throw new IllegalStateException("the JDK's SHA-256 can be cloned", impossible);
+        }
+    }
 }

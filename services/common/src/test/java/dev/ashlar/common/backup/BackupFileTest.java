@@ -70,6 +70,39 @@ class BackupFileTest {
     }
 
     @Test
+    void aSnapshotIsABackupWithTheEndThatClientsOfEtcdExpect() throws IOException {
+        for (int size = 1; size <= 513; size++) {
+            byte[] file = snapshot(new byte[size]);
+            int hash = file.length - 32;
+
+            assertThat(hash % 512).isZero();
+            assertThat(file).endsWith(Sha256.digest().digest(Arrays.copyOf(file, hash)));
+            assertThat(readAll(file, new ArrayList<>()).isSnapshotOfOtherKeyspace())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void aSnapshotWithAnotherEndIsRefused() throws IOException {
+        byte[] file = snapshot(new byte[1]);
+        byte[] changed = file.clone();
+        changed[file.length - 33]++;
+
+        for (byte[] wrong :
+                List.of(changed, Arrays.copyOf(file, file.length - 1), Arrays.copyOf(file, file.length + 1))) {
+            assertThatThrownBy(() -> readAll(wrong, new ArrayList<>())).isInstanceOf(BackupException.class);
+        }
+    }
+
+    private static byte[] snapshot(byte[] row) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        BackupWriter writer = new BackupWriter(out, new BackupHeader("cluster", 1, "1", 1));
+        writer.shard(to -> section(to, 0, List.of(BackupItem.keyspace("team", 0, 0), BackupItem.ofKeyspace(row))));
+        writer.finishAsSnapshot();
+        return out.toByteArray();
+    }
+
+    @Test
     void emptyShardsAndTheLargestValueFit() throws IOException {
         assertThat(readAll(backup(List.of()), new ArrayList<>()).whole()).isTrue();
         BackupItem large = new BackupItem(

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.call;
 
+import java.io.OutputStream;
 import java.util.Optional;
 
 import com.google.protobuf.Message;
@@ -34,6 +35,12 @@ public interface Backend {
      * whether there are more keys, but does not count them.
      */
     Future<RangeResponse> part(RangeRequest request, Caller caller);
+
+    /**
+     * Writes a snapshot of the keyspace with every change that was acknowledged before, and then closes the stream. The stream
+     * is used by a thread that may wait.
+     */
+    Future<Void> snapshot(Caller caller, OutputStream out);
 
     /** Header for an answer of this store. */
     ResponseHeader header(long revision);
@@ -89,7 +96,7 @@ public interface Backend {
     /** What the caller's token permits; everything in a cluster without tokens. Throws if the token is not valid. */
     Grants grants(Caller caller);
 
-    /** Throws if the caller may not send this request, as far as this store decides that: by tokens, and for watches. */
+    /** Throws if the caller may not send this request, as far as this store decides that: by tokens, and for streams. */
     default void permit(Caller caller, Message request) {
         if (!Rights.permits(grants(caller), request)) {
             throw EtcdError.PERMISSION_DENIED.exception();

@@ -84,6 +84,8 @@ import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.RangeStreamResponse;
 import dev.ashlar.etcd.proto.ResignRequest;
 import dev.ashlar.etcd.proto.ResignResponse;
+import dev.ashlar.etcd.proto.SnapshotRequest;
+import dev.ashlar.etcd.proto.SnapshotResponse;
 import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.proto.TxnRequest;
@@ -332,6 +334,12 @@ public enum Method {
     /** A range in parts, which is no call of the JSON gateway. */
     RANGE_STREAM(
             By.STREAM, "KV/RangeStream", RangeRequest.getDefaultInstance(), RangeStreamResponse.getDefaultInstance()),
+    SNAPSHOT(
+            By.STREAM,
+            "Maintenance/Snapshot",
+            SnapshotRequest.getDefaultInstance(),
+            SnapshotResponse.getDefaultInstance(),
+            "maintenance/snapshot"),
     WATCH(By.STREAM, "Watch/Watch", WatchRequest.getDefaultInstance(), WatchResponse.getDefaultInstance(), "watch");
 
     /** Who answers a call. */
@@ -347,8 +355,8 @@ public enum Method {
     }
 
     private static final String DEFAULT_PACKAGE = "etcdserverpb.";
-    private static final Map<String, Method> BY_NAME =
-            Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(method -> method.name, method -> method));
+    private static final Map<String, Method> BY_NAME = Arrays.stream(values())
+            .collect(Collectors.toUnmodifiableMap(method -> "/" + method.name, method -> method));
     private static final Map<String, Method> BY_PATH = Arrays.stream(values())
             .flatMap(method -> method.paths.stream().map(path -> Map.entry(path, method)))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
@@ -367,9 +375,9 @@ public enum Method {
         this.paths = Arrays.stream(paths).map(path -> "/v3/" + path).toList();
     }
 
-    /** The call of a name in gRPC, such as {@code etcdserverpb.KV/Put}. */
-    public static Optional<Method> named(String name) {
-        return Optional.ofNullable(BY_NAME.get(name));
+    /** The call of a path in gRPC, such as {@code /etcdserverpb.KV/Put}. */
+    public static Optional<Method> atGrpc(String path) {
+        return Optional.ofNullable(BY_NAME.get(path));
     }
 
     /** The call of a path in the JSON gateway. */
@@ -379,6 +387,11 @@ public enum Method {
 
     public By by() {
         return by;
+    }
+
+    /** Whether a client may send any number of requests, instead of one. */
+    public boolean takesMany() {
+        return this == WATCH || this == LEASE_KEEP_ALIVE;
     }
 
     /** An empty request of this call. */

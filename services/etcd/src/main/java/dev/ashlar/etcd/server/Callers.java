@@ -8,10 +8,9 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-import io.vertx.core.Future;
-import io.vertx.core.http.HttpServerRequest;
-
 import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.Origin;
 
 /** The senders of requests, by gRPC and by JSON. */
 final class Callers {
@@ -21,14 +20,15 @@ final class Callers {
     private Callers() {}
 
     /** @param token what the request shows as its token; empty for none */
-    static Caller of(HttpServerRequest request, String token, Future<Void> gone) {
+    static Caller of(Exchange request, String token) {
+        Origin origin = request.origin();
         return new Caller(
                 token,
-                request.isSSL() ? certified(request.sslSession()) : "",
-                request.remoteAddress().hostAddress(),
-                request.scheme() + "://" + request.authority(),
+                origin.session().map(Callers::certified).orElse(""),
+                origin.address(),
+                origin.url(),
                 System.currentTimeMillis(),
-                gone);
+                request.gone());
     }
 
     private static String certified(SSLSession session) {

@@ -4,23 +4,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.HttpPort;
 import dev.ashlar.etcd.state.EtcdError;
 
 /**
@@ -74,21 +70,16 @@ public final class EtcdServer {
 
     /** Part of one event loop. */
     private final class Loop extends AbstractVerticle {
-        private static final long DRAIN_MS = 5_000;
         private static final long CHECK_MS = 1_000;
-        /** Answers that one write may have. */
-        private static final int ANSWERS_MAX = 256;
 
-        private final HttpServerOptions options;
+        private final HttpPort port;
         private final Backends backends;
         private final long progressEveryMs;
         /** What serves each keyspace that has clients. */
         private final Map<Backend, Service> services = new HashMap<>();
 
-        private final List<HttpConnection> connections = new CopyOnWriteArrayList<>();
-
         Loop(HttpServerOptions options, Backends backends, long progressEveryMs) {
-            this.options = options;
+            this.port = new HttpPort(options, this::handle);
             this.backends = backends;
             this.progressEveryMs = progressEveryMs;
         }
@@ -100,68 +91,41 @@ public final class EtcdServer {
                 services.values().removeIf(Service::isIdle);
             });
             vertx.setPeriodic(progressEveryMs, timer -> services.values().forEach(Service::notifyProgress));
-            HttpServer server = vertx.createHttpServer(options)
-                    .connectionHandler(connection -> {
-                        connections.add(connection);
-                        prepare(connection);
-                        connection.closeHandler(closed -> connections.remove(connection));
-                    })
-                    .requestHandler(this::handle);
             loops.add(this);
-            server.listen().<Void>mapEmpty().onComplete(started);
+            port.open(vertx).<Void>mapEmpty().onComplete(started);
         }
 
-        /** A client has one connection for all its calls: answers that are ready together leave in one write. */
-        private static void prepare(HttpConnection connection) {
-            if (connection instanceof ConnectionBase base) {
-                base.channel()
-                        .pipeline()
-                        .addFirst(new FlushConsolidationHandler(ANSWERS_MAX, true), new CancelledCalls());
-            }
-        }
-
-        private void handle(HttpServerRequest request) {
-            String encoding = request.getHeader("grpc-encoding");
-            if (encoding != null && !encoding.equals("identity")) {
+        private void handle(Exchange request) {
+            String encoding = request.header("grpc-encoding");
+            if (!encoding.isEmpty() && !encoding.equals("identity")) {
                 // A few bytes could become very many.
                 Refusals.send(request, EtcdError.COMPRESSED);
                 return;
             }
-            Future<Backend> keyspace = backends.of(
-                    request.authority() == null ? "" : request.authority().host());
+            Future<Backend> keyspace = backends.of(request.origin().host());
             if (keyspace.succeeded()) {
                 serve(request, keyspace.result());
                 return;
             }
-            request.pause();
+            request.hold();
             keyspace.onSuccess(backend -> {
                         // A client that has gone would never end its streams.
-                        if (!request.response().closed()) {
+                        if (!request.gone().isComplete()) {
                             serve(request, backend);
-                            request.resume();
                         }
                     })
-                    .onFailure(cause -> {
-                        Refusals.send(request, Refusals.errorOf(cause));
-                        request.resume();
-                    });
+                    .onFailure(cause -> Refusals.send(request, Refusals.errorOf(cause)));
         }
 
-        private void serve(HttpServerRequest request, Backend backend) {
+        private void serve(Exchange request, Backend backend) {
             services.computeIfAbsent(backend, first -> new Service(vertx, backend))
                     .handle(request);
         }
 
         void drain() {
             context.runOnContext(now -> {
+                port.drain();
                 services.values().forEach(Service::endStreams);
-                for (HttpConnection connection : connections) {
-                    try {
-                        connection.shutdown(DRAIN_MS, TimeUnit.MILLISECONDS);
-                    } catch (UnsupportedOperationException http1) {
-                        // Its requests end with the port.
-                    }
-                }
             });
         }
     }

@@ -1,22 +1,19 @@
 package dev.ashlar.etcd.server;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
@@ -43,57 +40,38 @@ final class JsonCalls {
         this.streams = streams;
     }
 
-    void handle(HttpServerRequest request) {
-        String path = String.valueOf(request.path());
-        Optional<Method> method = Method.at(path);
+    void handle(Exchange request) {
+        Optional<Method> method = Method.at(request.path());
         if (method.isEmpty()) {
-            page(request, path);
-        } else if (!request.method().equals(HttpMethod.POST)) {
-            refuse(request.response(), EtcdError.NOT_SERVED);
+            page(request);
+        } else if (!request.method().equals("POST")) {
+            Refusals.send(request, EtcdError.NOT_SERVED);
         } else {
-            read(request, body -> answer(request, method.get(), body));
+            request.read(
+                    BODY_BYTES_MAX,
+                    body -> answer(request, method.get(), new String(body, StandardCharsets.UTF_8)),
+                    () -> Refusals.send(request, EtcdError.REQUEST_TOO_LARGE));
         }
     }
 
-    private interface WithBody {
-        void take(String body);
-    }
-
-    private static void read(HttpServerRequest request, WithBody then) {
-        Buffer body = Buffer.buffer();
-        request.handler(chunk -> {
-            if (body.length() + chunk.length() > BODY_BYTES_MAX) {
-                request.handler(rest -> {});
-                request.endHandler(end -> {});
-                refuse(request.response().putHeader("Connection", "close"), EtcdError.REQUEST_TOO_LARGE);
-            } else {
-                body.appendBuffer(chunk);
-            }
-        });
-        request.endHandler(end -> then.take(body.toString()));
-    }
-
-    private void answer(HttpServerRequest request, Method method, String body) {
-        HttpServerResponse response = request.response();
-        Promise<Void> gone = Promise.promise();
-        response.closeHandler(closed -> gone.tryComplete());
-        Caller caller = caller(request, gone.future());
+    private void answer(Exchange request, Method method, String body) {
+        Caller caller = caller(request);
         try {
             List<Message> messages = Json.read(body, method.request());
             switch (method.by()) {
-                case STREAM -> stream(response, method, messages, caller);
+                case STREAM -> stream(request, method, messages, caller);
                 default ->
                     calls.answer(method, messages.getFirst(), caller).onComplete(answer -> {
                         if (answer.succeeded()) {
                             converted(answer.result(), method.answer())
-                                    .onComplete(text -> Refusals.json(response, 200, text.result()));
+                                    .onComplete(text -> Refusals.json(request, 200, text.result()));
                         } else {
-                            refuse(response, Refusals.errorOf(answer.cause()));
+                            Refusals.send(request, Refusals.errorOf(answer.cause()));
                         }
                     });
             }
         } catch (EtcdException refused) {
-            refuse(response, refused.error());
+            Refusals.send(request, refused.error());
         }
     }
 
@@ -104,62 +82,57 @@ final class JsonCalls {
                 : vertx.executeBlocking(() -> Json.write(answer, type), false);
     }
 
-    private static Caller caller(HttpServerRequest request, Future<Void> gone) {
-        String header = request.getHeader("Authorization");
-        String token = header == null ? "" : header.startsWith(BEARER) ? header.substring(BEARER.length()) : header;
-        return Callers.of(request, token, gone);
+    private static Caller caller(Exchange request) {
+        String header = request.header("authorization");
+        return Callers.of(request, header.startsWith(BEARER) ? header.substring(BEARER.length()) : header);
     }
 
     // ---- Streams: one JSON object a line
 
-    private void stream(HttpServerResponse response, Method method, List<Message> requests, Caller caller) {
-        requests.forEach(request -> backend.permit(caller, request));
-        StreamCalls.Requests stream = streams.open(method, caller, new Lines(response, method));
-        response.setChunked(true).putHeader("Content-Type", "application/json");
-        requests.forEach(stream::receive);
+    private void stream(Exchange request, Method method, List<Message> requests, Caller caller) {
+        requests.forEach(one -> backend.permit(caller, one));
+        StreamCalls.Requests stream = streams.open(method, caller, new Lines(request, method));
+        request.begin("application/json");
+        (method.takesMany() ? requests : requests.subList(0, 1)).forEach(stream::receive);
         stream.end();
     }
 
     /** Client of a stream. */
-    private record Lines(HttpServerResponse response, Method method) implements AnswerStream {
-        private boolean isOver() {
-            return response.closed() || response.ended();
-        }
-
+    private record Lines(Exchange request, Method method) implements AnswerStream {
         @Override
         public void send(byte[] answer) {
-            if (!isOver()) {
-                response.write("{\"result\":" + Json.write(answer, method.answer()) + "}\n");
-            }
+            line("result", Json.write(answer, method.answer()));
+        }
+
+        private void line(String name, String json) {
+            request.write(("{\"" + name + "\":" + json + "}\n").getBytes(StandardCharsets.UTF_8));
         }
 
         @Override
         public boolean isFull() {
-            return response.writeQueueFull();
+            return request.isFull();
         }
 
         @Override
         public void whenRead(Runnable task) {
-            response.drainHandler(drained -> task.run());
+            request.whenRead(task);
         }
 
         @Override
         public void end(Optional<EtcdError> error) {
-            if (!isOver()) {
-                error.ifPresentOrElse(
-                        problem -> response.end("{\"error\":" + Refusals.problem(problem) + "}\n"), response::end);
-            }
+            error.ifPresent(problem -> line("error", Refusals.problem(problem)));
+            request.end();
         }
     }
 
-    // ---- Pages and errors
+    // ---- Pages
 
-    private void page(HttpServerRequest request, String path) {
-        HttpServerResponse response = request.response();
+    private void page(Exchange request) {
+        String path = request.path();
         switch (path) {
             case "/version" ->
                 Refusals.json(
-                        response,
+                        request,
                         200,
                         new JsonObject()
                                 .put("etcdserver", Backend.VERSION)
@@ -168,7 +141,7 @@ final class JsonCalls {
             case "/health" ->
                 backend.current()
                         .onComplete(current -> Refusals.json(
-                                response,
+                                request,
                                 current.succeeded() ? 200 : 503,
                                 new JsonObject()
                                         .put("health", String.valueOf(current.succeeded()))
@@ -179,21 +152,22 @@ final class JsonCalls {
                                                         : Refusals.errorOf(current.cause())
                                                                 .text())
                                         .encode()));
-            case "/livez" -> response.end("ok\n");
+            case "/livez" -> text(request, 200, "ok");
             case "/readyz" ->
-                backend.current().onComplete(current -> response.setStatusCode(current.succeeded() ? 200 : 503)
-                        .end(current.succeeded() ? "ok\n" : "no leader\n"));
+                backend.current()
+                        .onSuccess(current -> text(request, 200, "ok"))
+                        .onFailure(unknown -> text(request, 503, "no leader"));
             default -> {
                 if (path.startsWith("/v3")) {
-                    Refusals.json(response, 404, Refusals.problem(5, "Not Found"));
+                    Refusals.json(request, 404, Refusals.problem(5, "Not Found"));
                 } else {
-                    response.setStatusCode(404).end("404 page not found\n");
+                    text(request, 404, "404 page not found");
                 }
             }
         }
     }
 
-    private static void refuse(HttpServerResponse response, EtcdError error) {
-        Refusals.json(response, error.code().httpStatus(), Refusals.problem(error));
+    private static void text(Exchange request, int status, String line) {
+        request.answer(status, "text/plain; charset=utf-8", (line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

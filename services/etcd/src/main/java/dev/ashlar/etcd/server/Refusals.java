@@ -1,50 +1,37 @@
 package dev.ashlar.etcd.server;
 
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
+import java.nio.charset.StandardCharsets;
+
 import io.vertx.core.json.JsonObject;
 
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
 /** Answers to requests that cannot be served, in gRPC and JSON. */
 final class Refusals {
-    private static final String GRPC = "application/grpc";
-
     private Refusals() {}
 
-    static boolean isGrpc(HttpServerRequest request) {
-        String type = request.getHeader("Content-Type");
-        return type != null && type.startsWith(GRPC);
+    static boolean isGrpc(Exchange request) {
+        return request instanceof Http2Stream && request.header("content-type").startsWith(GrpcCalls.TYPE);
     }
 
     static EtcdError errorOf(Throwable cause) {
         return cause instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE;
     }
 
-    /** Refuses a request whose keyspace is not known, so that nothing else can answer it. */
-    static void send(HttpServerRequest request, EtcdError error) {
-        HttpServerResponse response = request.response();
-        if (response.closed() || response.ended()) {
-            return;
-        }
+    /** Refuses a request whose answer has not begun. */
+    static void send(Exchange request, EtcdError error) {
         if (isGrpc(request)) {
-            // An answer of headers alone; the texts are ASCII without '%'.
-            response.putHeader("Content-Type", GRPC)
-                    .putHeader("grpc-status", Integer.toString(error.code().number()))
-                    .putHeader("grpc-message", error.text())
-                    .end();
+            GrpcCalls.refuse((Http2Stream) request, error);
         } else {
-            json(response, error.code().httpStatus(), problem(error));
+            json(request, error.code().httpStatus(), problem(error));
         }
     }
 
-    static void json(HttpServerResponse response, int status, String body) {
-        if (!response.closed() && !response.ended()) {
-            response.setStatusCode(status)
-                    .putHeader("Content-Type", "application/json")
-                    .end(body);
-        }
+    static void json(Exchange request, int status, String body) {
+        request.answer(status, "application/json", body.getBytes(StandardCharsets.UTF_8));
     }
 
     static String problem(EtcdError error) {

@@ -1,9 +1,10 @@
 package dev.ashlar.etcd.server;
 
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.Http2Stream;
 
 /** What serves the clients of one keyspace on one event loop. */
 final class Service {
@@ -18,14 +19,14 @@ final class Service {
         Calls calls = new Calls(vertx, backend);
         streams = new Streams(backend);
         StreamCalls streamCalls = new StreamCalls(vertx, backend, streams);
-        grpc = new GrpcCalls(vertx, calls, streamCalls);
+        grpc = new GrpcCalls(calls, streamCalls);
         json = new JsonCalls(vertx, calls, streamCalls, backend);
     }
 
-    void handle(HttpServerRequest request) {
+    void handle(Exchange request) {
         usedNanos = System.nanoTime();
         if (Refusals.isGrpc(request)) {
-            grpc.handle(request);
+            grpc.handle((Http2Stream) request);
         } else {
             json.handle(request);
         }

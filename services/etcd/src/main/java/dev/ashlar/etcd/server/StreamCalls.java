@@ -54,6 +54,12 @@ final class StreamCalls {
                         caller,
                         answers,
                         (request, calls) -> RangeStream.run(backend, calls, caller, (RangeRequest) request, answers));
+            case SNAPSHOT ->
+                one(
+                        caller,
+                        answers,
+                        (request, calls) ->
+                                SnapshotStream.run(vertx.getOrCreateContext(), backend, calls, caller, answers));
             default -> throw EtcdError.NOT_SERVED.exception();
         };
     }

@@ -137,7 +137,7 @@ final class Backups {
         }
         boolean isLast = !saved.isEmpty() && saved.getLast().hasRevision();
         KeyspaceCounters.Builder next = isLast
-                ? after(saved.getLast().getRevision())
+                ? after(saved.getLast().getRevision(), nowMs)
                 : counters.toBuilder().setRestoring(true).clearJoin();
         return next.setBackup(part.getBackup())
                 .setBytes(bytes)
@@ -164,8 +164,11 @@ final class Backups {
         return change.length - before;
     }
 
-    private static KeyspaceCounters.Builder after(long savedRevision) {
-        long revision = BackupReader.revisionAfter(savedRevision);
+    private KeyspaceCounters.Builder after(long savedRevision, long nowMs) {
+        // A keyspace that can be deleted may get the same backup twice, and no keyspace takes a revision each
+        // microsecond.
+        long microseconds = rows.keyspace() == Keyspaces.DEFAULT ? 0 : nowMs * 1_000;
+        long revision = Math.max(microseconds, BackupReader.revisionAfter(savedRevision));
         return KeyspaceCounters.newBuilder().setRevision(revision).setCompacted(revision);
     }
 }

@@ -56,9 +56,12 @@ public enum EtcdError {
     TOO_MANY_KEYS(
             Code.RESOURCE_EXHAUSTED,
             "ashlar: one request looks at 50000 keys at most; nothing was changed. Use smaller ranges"),
+    MESSAGE_TOO_LARGE(
+            Code.RESOURCE_EXHAUSTED, "grpc: received message larger than max (2097152 bytes); nothing was changed"),
+    SNAPSHOT_BROKEN(Code.UNAVAILABLE, "ashlar: the snapshot broke off, and is not usable; ask for another one"),
     NO_REPLICA(
             Code.UNAVAILABLE,
-            "ashlar: this store has no replica of the keys, which watches need where users log in; ask another store"),
+            "ashlar: this store has no replica of the keys, which this call needs; ask another store"),
     TOO_MANY_USERS(
             Code.RESOURCE_EXHAUSTED,
             "ashlar: users and roles take 1 MiB at most, and 16 MiB in all keyspaces; nothing was changed. Grant ranges instead of single keys"),

@@ -70,7 +70,7 @@ final class RangeRead {
 
     private RangeResponse.Builder run() throws IOException {
         // Without order and filters, the first keys are the answer, and the others only count.
-        long needed = request.getCountOnly() ? 0 : isInOrder() && !isFiltered() ? limit() : Long.MAX_VALUE;
+        long needed = request.getCountOnly() ? 0 : isInOrder() && !isFiltered(request) ? limit() : Long.MAX_VALUE;
         Versions.Visitor take = one -> {
             if (found.size() < needed) {
                 effort.bytes(one.key().size() + KEY_OVERHEAD_BYTES);
@@ -85,7 +85,7 @@ final class RangeRead {
             return answer;
         }
         boolean whole = found.size() == count;
-        if (isFiltered()) {
+        if (isFiltered(request)) {
             found = found.stream().filter(one -> isWanted(one.version())).toList();
         }
         if (!isInOrder()) {
@@ -121,7 +121,7 @@ final class RangeRead {
         return request.getSortTarget() == SortTarget.KEY && request.getSortOrder() != SortOrder.DESCEND;
     }
 
-    private boolean isFiltered() {
+    static boolean isFiltered(RangeRequest request) {
         return request.getMinModRevision() != 0
                 || request.getMaxModRevision() != 0
                 || request.getMinCreateRevision() != 0

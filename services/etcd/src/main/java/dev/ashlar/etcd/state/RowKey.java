@@ -9,8 +9,15 @@ import java.util.Arrays;
  */
 @SuppressWarnings("ArrayRecordComponent") // Equality is that of the bytes, see below.
 public record RowKey(byte[] bytes, int hash) {
+    private static final int MULTIPLIER = 0x9e3779b1;
+
     public static RowKey of(byte[] bytes) {
-        return new RowKey(bytes, Arrays.hashCode(bytes));
+        // Rows have binary numbers in their keys, of which many share a hash by the JDK's small multiplier.
+        int hash = 0;
+        for (byte next : bytes) {
+            hash = (hash + next) * MULTIPLIER;
+        }
+        return new RowKey(bytes, hash);
     }
 
     @Override

@@ -53,6 +53,10 @@ final class Rows {
         this.keyspace = keyspace;
     }
 
+    int keyspace() {
+        return keyspace;
+    }
+
     /** The row of the {@code KeyspaceList}. */
     static byte[] list() {
         return new Rows(NO_KEYSPACE).counters();

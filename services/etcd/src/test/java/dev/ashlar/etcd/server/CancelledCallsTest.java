@@ -54,7 +54,9 @@ class CancelledCallsTest {
             range(5);
             send(socket);
 
-            assertThat(nextAnswered(in)).isEqualTo(5);
+            // The answer to the cancelled call may have left before its cancellation was read.
+            int first = nextAnswered(in);
+            assertThat(first == 3 ? nextAnswered(in) : first).isEqualTo(5);
         }
     }
 

@@ -1,7 +1,9 @@
 package dev.ashlar.etcd.server;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -10,7 +12,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.call.Answers;
@@ -20,6 +24,7 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.call.Work;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
@@ -100,6 +105,26 @@ final class MemoryBackend implements Backend {
             } catch (IOException | EtcdException refused) {
                 return Future.failedFuture(refused);
             }
+        }
+    }
+
+    /** Writes the values of the first keys, one after the other. */
+    @Override
+    public Future<Void> snapshot(Caller caller, OutputStream out) {
+        Context loop = Vertx.currentContext();
+        return loop.executeBlocking(() -> {
+            try (out) {
+                for (KeyValue saved : keysAfter(ByteString.EMPTY)) {
+                    saved.getValue().writeTo(out);
+                }
+            }
+            return null;
+        });
+    }
+
+    private List<KeyValue> keysAfter(ByteString last) throws IOException {
+        synchronized (keyspace) {
+            return keyspace.keysAfter(last);
         }
     }
 

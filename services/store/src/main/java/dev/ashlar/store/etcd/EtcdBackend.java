@@ -1,8 +1,10 @@
 package dev.ashlar.store.etcd;
 
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
@@ -15,6 +17,7 @@ import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
+import dev.ashlar.etcd.proto.SnapshotRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.state.Changes;
@@ -28,11 +31,17 @@ import dev.ashlar.store.replica.Replica;
  * a store without one asks for the revision now and then, and for the changes.
  */
 final class EtcdBackend implements Backend {
+    private static final RangeRequest ANY_READ = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .build();
+
     private final int number;
     private final String name;
     private final Load load;
     private final LeaderCalls leader;
     private final LocalKeyspaces local;
+    private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
     /** Newest revision that the leader has told. */
@@ -47,6 +56,7 @@ final class EtcdBackend implements Backend {
             Load load,
             LeaderCalls leader,
             LocalKeyspaces local,
+            Snapshots snapshots,
             ThisStore store,
             Permissions permissions) {
         this.number = number;
@@ -54,6 +64,7 @@ final class EtcdBackend implements Backend {
         this.load = load;
         this.leader = leader;
         this.local = local;
+        this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
     }
@@ -144,6 +155,16 @@ final class EtcdBackend implements Backend {
         return local.replica().isPresent() ? local.changes(number, from, before) : leader.changes(number, from, before);
     }
 
+    @Override
+    public Future<Void> snapshot(Caller caller, OutputStream out) {
+        // Like every read, this one needs a keyspace that has the keys of /v1/kv, and the rights of now.
+        return ask(Method.RANGE, ANY_READ, caller).compose(served -> caughtUp()).compose(revision -> {
+            Replica replica = local.replica().orElseThrow(EtcdError.NO_REPLICA::exception);
+            permit(caller, SnapshotRequest.getDefaultInstance());
+            return snapshots.write(replica, number, out);
+        });
+    }
+
     // ---- This store
 
     @Override
@@ -176,12 +197,12 @@ final class EtcdBackend implements Backend {
         return permissions.of(caller, name);
     }
 
-    /** Watches are served by this store, so its replica tells what users may see. */
+    /** Watches and snapshots are served by this store, so its replica tells what users may see. */
     @Override
     public void permit(Caller caller, Message request) {
         if (permissions.areNeeded()) {
             Backend.super.permit(caller, request);
-        } else if (request instanceof WatchRequest) {
+        } else if (request instanceof WatchRequest || request instanceof SnapshotRequest) {
             seen().ifPresent(keyspace -> {
                 var unused = UserGrants.permit(keyspace.auth(), request, caller.token(), caller.sinceMs());
             });

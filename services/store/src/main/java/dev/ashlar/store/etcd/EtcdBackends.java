@@ -45,6 +45,7 @@ class EtcdBackends implements Backends {
     private final Vertx vertx;
     private final LeaderCalls leader;
     private final LocalKeyspaces local;
+    private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
     /** Name of the set of stores: that of this one without its number. */
@@ -61,12 +62,14 @@ class EtcdBackends implements Backends {
             Vertx vertx,
             LeaderCalls leader,
             LocalKeyspaces local,
+            Snapshots snapshots,
             ThisStore store,
             Permissions permissions,
             StoreConfig config) {
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;
+        this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
         this.stores = config.name().replaceFirst("-\\d+$", "");
@@ -107,7 +110,8 @@ class EtcdBackends implements Backends {
         return number(name)
                 .map(number -> backends.computeIfAbsent(
                         number,
-                        first -> new EtcdBackend(number, name, load.ofKeyspace(), leader, local, store, permissions)));
+                        first -> new EtcdBackend(
+                                number, name, load.ofKeyspace(), leader, local, snapshots, store, permissions)));
     }
 
     /** The number of a keyspace. */

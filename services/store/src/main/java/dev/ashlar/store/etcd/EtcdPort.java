@@ -10,7 +10,6 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.vertx.core.Vertx;
-import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
@@ -26,7 +25,6 @@ public class EtcdPort {
     private static final Logger LOG = Logger.getLogger(EtcdPort.class);
     private static final long WAIT_S = 10;
     private static final int IDLE_TIMEOUT_S = 3_600;
-    private static final int STREAMS_MAX = 10_000;
 
     private final Vertx vertx;
     private final StoreConfig config;
@@ -70,13 +68,8 @@ public class EtcdPort {
                 .setHost(ConfigProvider.getConfig().getValue("quarkus.http.host", String.class))
                 .setPort(config.etcdPort())
                 .setTcpNoDelay(true)
-                // A client has one connection for everything: each lock that it waits for is a stream.
-                .setInitialSettings(new Http2Settings().setMaxConcurrentStreams(STREAMS_MAX))
-                .setHttp2RstFloodMaxRstFramePerWindow(STREAMS_MAX)
                 .setIdleTimeout(IDLE_TIMEOUT_S);
-        access.certificates()
-                .ifPresent(certificates ->
-                        certificates.serveApi(options.setSsl(true).setUseAlpn(true)));
+        access.certificates().ifPresent(certificates -> certificates.serveApi(options.setSsl(true)));
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {
             int loops = ConfigProvider.getConfig().getValue("quarkus.vertx.event-loops-pool-size", Integer.class);

@@ -3,7 +3,9 @@ package dev.ashlar.store.etcd;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -67,6 +69,9 @@ class EtcdRoute {
     static final String KEYSPACE = "Ashlar-Keyspace";
 
     private static final String ERROR = "Ashlar-Etcd-Error";
+
+    private static final Map<String, Method> METHODS =
+            Arrays.stream(Method.values()).collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
 
     private final Bodies bodies;
     private final LeaderWork work;
@@ -189,9 +194,7 @@ class EtcdRoute {
         if (name.equals(CHANGES)) {
             return changes(number, body);
         }
-        Optional<Method> method = Arrays.stream(Method.values())
-                .filter(known -> known.name().equals(name))
-                .findFirst();
+        Optional<Method> method = Optional.ofNullable(METHODS.get(name));
         Optional<Replica> leading = work.leading();
         if (leading.isEmpty()) {
             return Future.failedFuture(EtcdError.NO_LEADER.exception());

@@ -30,11 +30,14 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
+import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 import dev.ashlar.store.routing.Forwarded;
@@ -55,6 +58,8 @@ import dev.ashlar.store.routing.LeaderWait;
 class LeaderCalls {
     /** For requests that are about no keyspace in particular. */
     private static final int NONE = 0;
+
+    private static final int SHORT_TXN_ROWS = 8;
 
     private final Vertx vertx;
     private final Forwarder forwarder;
@@ -115,11 +120,14 @@ class LeaderCalls {
 
     /** Whether the answer to a request cannot take long, so that others may wait for it. */
     private static boolean isShort(Message request) {
-        return request instanceof PutRequest
-                || (request instanceof RangeRequest range && range.getRangeEnd().isEmpty())
-                || (request instanceof DeleteRangeRequest delete
-                        && delete.getRangeEnd().isEmpty())
-                || request instanceof LeaseKeepAliveRequest;
+        return switch (request) {
+            case PutRequest _, LeaseKeepAliveRequest _ -> true;
+            case RangeRequest range -> range.getRangeEnd().isEmpty();
+            case DeleteRangeRequest delete -> delete.getRangeEnd().isEmpty();
+            // Those of Kubernetes are such. One that only reads may wait behind long reads.
+            case TxnRequest txn -> KeyspaceSubmission.rows(txn) <= SHORT_TXN_ROWS && !Keyspace.readsOnly(txn);
+            default -> false;
+        };
     }
 
     /** The first keys of a range. */

@@ -286,18 +286,18 @@ class LeaderWork {
         if (request instanceof AuthenticateRequest) {
             return logins.run(number, () -> readBlocking(replica, number, request));
         }
-        boolean isShort =
-                request instanceof RangeRequest range && range.getRangeEnd().isEmpty() && range.getRevision() <= 0;
-        return isShort
-                ? Future.future(answer -> read(replica, number, request, answer))
+        return request instanceof RangeRequest range && range.getRangeEnd().isEmpty() && range.getRevision() <= 0
+                ? readKey(replica, number, range)
                 : longReads.run(number, () -> readBlocking(replica, number, request));
     }
 
-    private static void read(Replica replica, int number, Message request, Promise<Applied> answer) {
+    private static Future<Applied> readKey(Replica replica, int number, RangeRequest request) {
         try {
-            answer.complete(readBlocking(replica, number, request));
+            return Future.succeededFuture(replica.kv().readKey(number, request));
         } catch (EtcdException refused) {
-            answer.fail(refused);
+            return Future.failedFuture(refused);
+        } catch (IOException unreadable) {
+            return Future.failedFuture(failure(unreadable));
         }
     }
 
@@ -309,8 +309,12 @@ class LeaderWork {
         try {
             return replica.kv().readKeyspace(number, read);
         } catch (IOException unreadable) {
-            LOG.errorf("the keyspaces cannot be read: %s", unreadable.getMessage());
-            throw EtcdError.UNREADABLE.exception();
+            throw failure(unreadable);
         }
+    }
+
+    private static EtcdException failure(IOException unreadable) {
+        LOG.errorf("the keyspaces cannot be read: %s", unreadable.getMessage());
+        return EtcdError.UNREADABLE.exception();
     }
 }

@@ -1,6 +1,7 @@
 package dev.ashlar.store.etcd;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,9 @@ class LocalKeyspaces {
     private final Map<Integer, Listeners> listeners = new ConcurrentHashMap<>();
     /** Who waits for an entry of the log. */
     private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
+
+    /** Reads of changes that are under way, by their event loop and arguments. */
+    private final Map<List<Object>, Future<Changes>> reading = new ConcurrentHashMap<>();
 
     private volatile Replica heard;
 
@@ -132,8 +136,19 @@ class LocalKeyspaces {
         return listeners.keySet();
     }
 
-    /** Reads changes; fails without a replica. On an event loop. */
+    /** Reads changes; fails without a replica. The streams of an event loop that have come equally far share one read. */
     Future<Changes> changes(int number, long from, boolean before) {
+        List<Object> wanted = List.of(vertx.getOrCreateContext(), number, from, before);
+        Future<Changes> shared = reading.get(wanted);
+        if (shared != null) {
+            return shared;
+        }
+        Future<Changes> read = read(number, from, before);
+        reading.put(wanted, read);
+        return read.onComplete(done -> reading.remove(wanted));
+    }
+
+    private Future<Changes> read(int number, long from, boolean before) {
         return vertx.executeBlocking(
                 () -> {
                     try {

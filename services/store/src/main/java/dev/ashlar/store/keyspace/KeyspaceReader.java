@@ -2,6 +2,8 @@ package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
 
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.Keyspace;
 
 /** Reader of the local replica of the keyspaces. Any thread may use it except a virtual one. */
@@ -17,6 +19,9 @@ public interface KeyspaceReader {
 
     /** Runs a read. It fails when the replica is closed or replaced meanwhile. */
     <T> T readKeyspace(int number, Read<T> read) throws IOException;
+
+    /** Answers a range of one key. That is cheaper than {@link #readKeyspace}, and gives the same. */
+    Applied readKey(int number, RangeRequest request) throws IOException;
 
     /**
      * Sets the callback that the engine thread runs whenever readers can see more of the log. It must return at once. There

@@ -15,8 +15,10 @@ import org.rocksdb.RocksIterator;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
+import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.KeyRead;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Overlay;
@@ -43,6 +45,8 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private Optional<Keyspaces> keyspaces = Optional.empty();
     private Optional<Keyspace> defaultKeyspace = Optional.empty();
     private volatile Runnable listener;
+    /** Whether the rows may be newer than {@link #visible} tells. */
+    private volatile boolean isWriting;
 
     protected KeyspaceStateMachine(RocksResources resources, Path directory, int formatVersion) {
         super(resources, directory, formatVersion);
@@ -50,6 +54,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** Must be called when all rows were replaced. */
     protected final void loadKeyspaces() throws IOException {
+        isWriting = true;
         turn.clear();
         recent.clear();
         Keyspaces loaded = Keyspaces.load(new Turn());
@@ -107,11 +112,17 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         changed.add(Keyspaces.DEFAULT);
     }
 
+    /** Must be called before a turn is written. */
+    protected final void keyspacesToBeWritten() {
+        isWriting = true;
+    }
+
     /** Must be called when a turn was written. */
     protected final void keyspacesWritten() {
         turn.clear();
         keyspaces.ifPresent(all -> visible.written(all, changed, appliedIndex()));
         changed.clear();
+        isWriting = false;
         Runnable callback = listener;
         if (callback != null) {
             callback.run();
@@ -133,6 +144,16 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         try (StateView view = openView()) {
             return readKeyspace(view, number, read);
         }
+    }
+
+    @Override
+    public final Applied readKey(int number, RangeRequest request) throws IOException {
+        // A view may have told a higher revision than the visible one, and no later answer may tell a lower one.
+        Optional<VisibleKeyspaces.Seen> seen =
+                isWriting ? Optional.empty() : visible.get(number).filter(VisibleKeyspaces.Seen::answers);
+        Optional<Applied> found =
+                seen.isEmpty() ? Optional.empty() : KeyRead.at(seen.get().revision(), new Newest(), number, request);
+        return found.isPresent() ? found.get() : readKeyspace(number, keyspace -> keyspace.range(request));
     }
 
     /** Runs a read on a view of the shard. */
@@ -188,6 +209,19 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         @Override
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
             walkCold(low, high, iterator -> visit(iterator, low, high, visitor));
+        }
+    }
+
+    /** Rows as they are written at each moment, for any thread. */
+    private final class Newest implements Table {
+        @Override
+        public Optional<byte[]> get(byte[] key) throws IOException {
+            return readWritten(key);
+        }
+
+        @Override
+        public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
+            walk(iterator -> visit(iterator, low, high, visitor));
         }
     }
 

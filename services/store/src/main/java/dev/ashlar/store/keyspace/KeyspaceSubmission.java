@@ -110,7 +110,7 @@ public final class KeyspaceSubmission implements Command {
     }
 
     /** The number of steps, or as many as an entry may have when one of them is for a range. */
-    private static int rows(TxnRequest txn) {
+    public static int rows(TxnRequest txn) {
         boolean hasRange = txn.getCompareList().stream()
                         .anyMatch(compare -> !compare.getRangeEnd().isEmpty())
                 || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())

@@ -22,8 +22,10 @@ public final class VisibleKeyspaces {
      * @param auth users and roles
      * @param isJoined whether {@code /v1/kv} has the same keys
      * @param isBeingRestored whether parts of a backup are still to come
+     * @param answers whether reads are answered: the keyspace is neither being restored nor being joined
      */
-    public record Seen(long revision, long bytes, AuthRow auth, boolean isJoined, boolean isBeingRestored) {
+    public record Seen(
+            long revision, long bytes, AuthRow auth, boolean isJoined, boolean isBeingRestored, boolean answers) {
         public boolean canBeJoined() {
             return !isJoined && !isBeingRestored;
         }
@@ -91,6 +93,7 @@ public final class VisibleKeyspaces {
                 keyspace.bytes(),
                 keyspace.auth(),
                 keyspace.isJoined() && !keyspace.isJoining(),
-                keyspace.isBeingRestored());
+                keyspace.isBeingRestored(),
+                !keyspace.isBeingRestored() && !keyspace.isJoining());
     }
 }

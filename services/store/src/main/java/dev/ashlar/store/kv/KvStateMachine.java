@@ -227,6 +227,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     @Override
     protected void beforeWrite() {
+        keyspacesToBeWritten();
         if (countersChanged) {
             batch().put(Rows.COUNTERS, counters.toRow());
             countersChanged = false;

@@ -119,7 +119,12 @@ public final class KvView implements AutoCloseable {
         return number == Keyspaces.DEFAULT
                 && !name.isEmpty()
                 && shard.meta(view, name).expiresAtMs() != 0
-                && shard.readKeyspace(view, number, Keyspace::isJoined);
+                && isJoined(number);
+    }
+
+    /** Whether a keyspace has the keys of {@code /v1/kv}. */
+    public boolean isJoined(int number) throws IOException {
+        return shard.readKeyspace(view, number, Keyspace::isJoined);
     }
 
     /** The next keys of the keyspace {@code default}, in their order, about a mebibyte of them; empty at the end. */

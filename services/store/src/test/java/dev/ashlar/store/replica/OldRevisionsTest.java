@@ -14,7 +14,8 @@ class OldRevisionsTest {
     private final OldRevisions revisions = new OldRevisions();
 
     private long due(long revision, long bytes, long afterMs) {
-        return revisions.due(new Seen(revision, bytes, AuthRow.getDefaultInstance(), true, false), START_MS + afterMs);
+        return revisions.due(
+                new Seen(revision, bytes, AuthRow.getDefaultInstance(), true, false, true), START_MS + afterMs);
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
+import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.kv.Item;
@@ -23,14 +24,43 @@ import dev.ashlar.store.kv.KvView;
  * by the shard's own time at the view: by the clock of this machine, which may be ahead or be that of a much later day,
  * keys would be left out that every reader of the view sees.
  */
-final class ShardExport {
+public final class ShardExport {
     private ShardExport() {}
 
     static ShardSummary write(KvView view, int shard, OutputStream out) throws IOException {
-        long timeMs = view.timeMs();
         KeyspaceList keyspaces = view.keyspaces();
         checkThatNoneIsRestored(view, keyspaces);
         ShardSection section = ShardSection.begin(out, shard, view.revision());
+        writeItems(view, section);
+        for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
+            if (!keyspace.getName().isEmpty()) {
+                write(view, keyspace, section);
+            }
+        }
+        return section.end();
+    }
+
+    /**
+     * Writes a section with one keyspace alone, and with the items of {@code /v1/kv} if those are its keys.
+     *
+     * @throws EtcdException when the keyspace was deleted, or is being restored
+     */
+    public static ShardSummary writeKeyspace(KvView view, int number, OutputStream out) throws IOException {
+        KeyspaceEntry keyspace = view.keyspaces().getKeyspacesList().stream()
+                .filter(entry -> entry.getNumber() == number && !entry.getName().isEmpty())
+                .findFirst()
+                .orElseThrow(EtcdError.NO_KEYSPACE::exception);
+        view.checkThatNotRestored(number);
+        ShardSection section = ShardSection.begin(out, 0, view.revision());
+        if (view.isJoined(number)) {
+            writeItems(view, section);
+        }
+        write(view, keyspace, section);
+        return section.end();
+    }
+
+    private static void writeItems(KvView view, ShardSection section) throws IOException {
+        long timeMs = view.timeMs();
         Optional<String> after = Optional.empty();
         for (List<Item> part = view.items(after); !part.isEmpty(); part = view.items(after)) {
             for (Item item : part) {
@@ -46,22 +76,13 @@ final class ShardExport {
             }
             after = Optional.of(part.getLast().key());
         }
-        for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
-            boolean isPlain = keyspace.getNumber() == Keyspaces.DEFAULT
-                    && keyspace.getQuotaBytes() == 0
-                    && keyspace.getRequestsPerS() == 0;
-            if (!isPlain && !keyspace.getName().isEmpty()) {
-                section.add(
-                        BackupItem.keyspace(keyspace.getName(), keyspace.getQuotaBytes(), keyspace.getRequestsPerS()));
-            }
-            if (!keyspace.getName().isEmpty()) {
-                write(view, keyspace.getNumber(), section);
-            }
-        }
-        return section.end();
     }
 
-    private static void write(KvView view, int keyspace, ShardSection section) throws IOException {
+    private static void write(KvView view, KeyspaceEntry entry, ShardSection section) throws IOException {
+        int keyspace = entry.getNumber();
+        if (keyspace != Keyspaces.DEFAULT || entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0) {
+            section.add(BackupItem.keyspace(entry.getName(), entry.getQuotaBytes(), entry.getRequestsPerS()));
+        }
         for (List<SavedRow> rows = view.keyspace(keyspace, Optional.empty());
                 !rows.isEmpty();
                 rows = view.keyspace(keyspace, Optional.of(rows.getLast()))) {

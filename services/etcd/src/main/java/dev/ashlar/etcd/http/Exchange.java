@@ -1,0 +1,44 @@
+package dev.ashlar.etcd.http;
+
+import java.util.function.Consumer;
+
+import io.vertx.core.Future;
+
+/** One request with its answer. What is sent after the end of the answer, or to a client that has gone, is dropped. */
+public interface Exchange {
+    String method();
+
+    /** The path without the query. */
+    String path();
+
+    /** The value of a header whose name is given in lower case; empty when there is none. */
+    String header(String name);
+
+    Origin origin();
+
+    /** Completes when the client does not wait for the answer any more. */
+    Future<Void> gone();
+
+    /** Keeps the body until {@link #read} is called, which may then happen in a later task. */
+    void hold();
+
+    /** Reads the whole body. Calls one of the two, or neither when the client goes away first. */
+    void read(int bytesMax, Consumer<byte[]> whole, Runnable tooLong);
+
+    /** Sends a whole answer. */
+    void answer(int status, String contentType, byte[] body);
+
+    /** Begins a successful answer whose length is not known. */
+    void begin(String contentType);
+
+    /** Sends a part of the answer. The bytes must not be changed afterwards. */
+    void write(byte[] part);
+
+    void end();
+
+    /** Whether the client has too much to read already. */
+    boolean isFull();
+
+    /** Has a task run each time the client has read what it had, in place of the task before. */
+    void whenRead(Runnable task);
+}

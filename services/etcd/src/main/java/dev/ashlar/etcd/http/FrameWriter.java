@@ -1,0 +1,135 @@
+package dev.ashlar.etcd.http;
+
+import java.util.Arrays;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+
+import static io.netty.handler.codec.http2.Http2Flags.ACK;
+import static io.netty.handler.codec.http2.Http2Flags.END_HEADERS;
+import static io.netty.handler.codec.http2.Http2Flags.END_STREAM;
+
+/**
+ * Writer of a connection's frames. All frames of one round of the event loop leave in one buffer and one system call.
+ */
+final class FrameWriter {
+    /** Limit for the payload of a frame in both directions: the one that every peer must accept. */
+    static final int PAYLOAD_BYTES_MAX = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
+
+    private static final int FIRST_BYTES = 1 << 10;
+    /** Size from which frames leave at once, so that the channel knows how much the client has to read. */
+    private static final int GATHERED_BYTES_MAX = 32 << 10;
+    /** HPACK's instruction that the dynamic table has the size 0, which suits whatever size a client permits. */
+    private static final byte NO_TABLE = 0x20;
+
+    private final ChannelHandlerContext context;
+    private final Runnable flush = this::flushWhenDue;
+    private byte[] bytes = new byte[FIRST_BYTES];
+    private int size;
+    private boolean isFlushDue;
+    private boolean hasSentHeaders;
+
+    FrameWriter(ChannelHandlerContext context) {
+        this.context = context;
+    }
+
+    /** @param settings identifiers and their values, in turn */
+    void settings(int... settings) {
+        head(settings.length / 2 * Http2CodecUtil.SETTING_ENTRY_LENGTH, Http2FrameTypes.SETTINGS, 0, 0);
+        for (int i = 0; i < settings.length; i += 2) {
+            number(settings[i], Short.BYTES);
+            number(settings[i + 1], Integer.BYTES);
+        }
+    }
+
+    void settingsAck() {
+        head(0, Http2FrameTypes.SETTINGS, ACK, 0);
+    }
+
+    void pingAck(long payload) {
+        head(Long.BYTES, Http2FrameTypes.PING, ACK, 0);
+        number(payload, Long.BYTES);
+    }
+
+    void windowUpdate(int stream, int increment) {
+        head(Integer.BYTES, Http2FrameTypes.WINDOW_UPDATE, 0, stream);
+        number(increment, Integer.BYTES);
+    }
+
+    void reset(int stream, Http2Error error) {
+        head(Integer.BYTES, Http2FrameTypes.RST_STREAM, 0, stream);
+        number(error.code(), Integer.BYTES);
+    }
+
+    void goAway(int lastStream, Http2Error error) {
+        head(2 * Integer.BYTES, Http2FrameTypes.GO_AWAY, 0, 0);
+        number(lastStream, Integer.BYTES);
+        number(error.code(), Integer.BYTES);
+    }
+
+    void headers(int stream, HeaderBlock block, boolean last) {
+        byte[] encoded = block.bytes();
+        int flags = END_HEADERS | (last ? END_STREAM : 0);
+        head(encoded.length + (hasSentHeaders ? 0 : 1), Http2FrameTypes.HEADERS, flags, stream);
+        if (!hasSentHeaders) {
+            hasSentHeaders = true;
+            bytes[size++] = NO_TABLE;
+        }
+        append(encoded, 0, encoded.length);
+    }
+
+    void data(int stream, byte[] data, int from, int length) {
+        head(length, Http2FrameTypes.DATA, 0, stream);
+        append(data, from, length);
+    }
+
+    /** Ends a stream that has no trailers. */
+    void end(int stream) {
+        head(0, Http2FrameTypes.DATA, END_STREAM, stream);
+    }
+
+    private void head(int length, byte type, int flags, int stream) {
+        if (size >= GATHERED_BYTES_MAX) {
+            flush();
+        }
+        int needed = size + Http2CodecUtil.FRAME_HEADER_LENGTH + length;
+        if (needed > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(needed, 2 * bytes.length));
+        }
+        number(length, 3);
+        bytes[size++] = type;
+        bytes[size++] = (byte) flags;
+        number(stream, Integer.BYTES);
+        if (!isFlushDue) {
+            isFlushDue = true;
+            context.executor().execute(flush);
+        }
+    }
+
+    private void number(long value, int length) {
+        for (int shift = Byte.SIZE * (length - 1); shift >= 0; shift -= Byte.SIZE) {
+            bytes[size++] = (byte) (value >>> shift);
+        }
+    }
+
+    private void append(byte[] data, int from, int length) {
+        System.arraycopy(data, from, bytes, size, length);
+        size += length;
+    }
+
+    private void flushWhenDue() {
+        isFlushDue = false;
+        flush();
+    }
+
+    /** Sends the gathered frames. */
+    void flush() {
+        int length = size;
+        if (length > 0) {
+            size = 0;
+            var unused = context.writeAndFlush(context.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package dev.ashlar.etcd.http;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+
+/** A request of HTTP/1.1. */
+final class Http1Exchange implements Exchange {
+    private final HttpServerRequest request;
+    private final HttpServerResponse response;
+    private final Promise<Void> gone = Promise.promise();
+
+    Http1Exchange(HttpServerRequest request) {
+        this.request = request;
+        this.response = request.response().closeHandler(closed -> gone.tryComplete());
+    }
+
+    @Override
+    public String method() {
+        return request.method().name();
+    }
+
+    @Override
+    public String path() {
+        return Objects.requireNonNullElse(request.path(), "");
+    }
+
+    @Override
+    public String header(String name) {
+        return Objects.requireNonNullElse(request.getHeader(name), "");
+    }
+
+    @Override
+    public Origin origin() {
+        return Origin.of(
+                request.remoteAddress().hostAddress(),
+                request.isSSL() ? Optional.of(request.sslSession()) : Optional.empty(),
+                header("host"));
+    }
+
+    @Override
+    public Future<Void> gone() {
+        return gone.future();
+    }
+
+    @Override
+    public void hold() {
+        request.pause();
+    }
+
+    @Override
+    public void read(int bytesMax, Consumer<byte[]> whole, Runnable tooLong) {
+        Buffer body = Buffer.buffer();
+        request.handler(chunk -> {
+            if (body.length() + chunk.length() > bytesMax) {
+                request.handler(rest -> {}).endHandler(end -> {});
+                response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+                tooLong.run();
+            } else {
+                body.appendBuffer(chunk);
+            }
+        });
+        request.endHandler(end -> whole.accept(body.getBytes())).resume();
+    }
+
+    private boolean isOver() {
+        return response.closed() || response.ended();
+    }
+
+    @Override
+    public void answer(int status, String contentType, byte[] body) {
+        if (!isOver()) {
+            response.setStatusCode(status)
+                    .putHeader(HttpHeaders.CONTENT_TYPE, contentType)
+                    .end(Buffer.buffer(body));
+            // A body that nobody has read would stand before the next request.
+            if (!request.isEnded()) {
+                request.resume();
+            }
+        }
+    }
+
+    @Override
+    public void begin(String contentType) {
+        if (!isOver()) {
+            response.setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, contentType);
+        }
+    }
+
+    @Override
+    public void write(byte[] part) {
+        if (!isOver()) {
+            response.write(Buffer.buffer(part));
+        }
+    }
+
+    @Override
+    public void end() {
+        if (!isOver()) {
+            response.end();
+        }
+    }
+
+    @Override
+    public boolean isFull() {
+        return !isOver() && response.writeQueueFull();
+    }
+
+    @Override
+    public void whenRead(Runnable task) {
+        if (!isOver()) {
+            response.drainHandler(drained -> task.run());
+        }
+    }
+}

@@ -1,0 +1,364 @@
+package dev.ashlar.etcd.http;
+
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameAdapter;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+
+import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
+import static io.netty.handler.codec.http2.Http2Error.FLOW_CONTROL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
+
+/**
+ * A connection of HTTP/2, behind its preface. Netty's reader parses and checks the frames.
+ *
+ * <ol>
+ *   <li>The client gets new credit for what it has sent at once. {@link PartialBodies} limits the memory of requests.
+ *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
+ *   <li>Nothing is read from a client that does not read. A client with too many streams, or with too many unread answers, is
+ *       refused further streams.
+ *   <li>Frames of streams that have ended are dropped: the client may have sent them before it knew.
+ *   <li>A client that breaks the protocol, or cancels streams in masses, loses the connection.
+ * </ol>
+ */
+final class Http2Connection extends ByteToMessageDecoder {
+    /** Credit of a client, for each stream and for the connection. */
+    static final int WINDOW_BYTES = 4 << 20;
+    /** A client has one connection for everything: each lock that it waits for is a stream. */
+    static final int STREAMS_MAX = 10_000;
+
+    static final int HEADERS_BYTES_MAX = 16 << 10;
+    static final long UNREAD_BYTES_MAX = 64 << 20;
+    /** Time in which a client may cancel {@link #STREAMS_MAX} streams. */
+    private static final long RESETS_NANOS = 30_000_000_000L;
+
+    private final Executor inContext;
+    private final Function<String, Origin> origins;
+    private final PartialBodies bodies;
+    private final Consumer<Exchange> handler;
+    private final DefaultHttp2FrameReader reader =
+            new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
+    private final Listener listener = new Listener();
+    private final IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
+    private ChannelHandlerContext context;
+    private FrameWriter frames;
+    private Outbox outbox;
+
+    private int lastStream;
+    private int streamWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+    /** Received bytes for which the client has no new credit yet. */
+    private int received;
+
+    private int resets;
+    private long resetsSinceNanos = System.nanoTime();
+    private boolean isDraining;
+    private boolean isBroken;
+    /** The authority of the last request, and what it means; null before the first one. */
+    private CharSequence authority;
+
+    private Origin origin;
+
+    /**
+     * @param inContext runs a task at once, in the Vert.x context of the connection
+     * @param origins takes the authority of a request
+     */
+    Http2Connection(
+            Executor inContext, Function<String, Origin> origins, PartialBodies bodies, Consumer<Exchange> handler) {
+        this.inContext = inContext;
+        this.origins = origins;
+        this.bodies = bodies;
+        this.handler = handler;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) {
+        context = added;
+        frames = new FrameWriter(added);
+        outbox = new Outbox(added.channel());
+        frames.settings(
+                Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX,
+                Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_BYTES,
+                Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, HEADERS_BYTES_MAX);
+        frames.windowUpdate(0, WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+    }
+
+    FrameWriter frames() {
+        return frames;
+    }
+
+    Outbox outbox() {
+        return outbox;
+    }
+
+    void holds(Http2Stream stream, int bytes) {
+        bodies.holds(stream, bytes);
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext ignored, ByteBuf in, List<Object> none) {
+        inContext.execute(() -> {
+            try {
+                if (!isBroken) {
+                    reader.readFrame(context, in, listener);
+                    outbox.proceed();
+                }
+            } catch (Http2Exception.StreamException broken) {
+                refuse(broken.streamId(), broken.error());
+                outbox.proceed();
+            } catch (Http2Exception broken) {
+                fail(broken.error());
+            } catch (RuntimeException bug) {
+                fail(Http2Error.INTERNAL_ERROR);
+                throw bug;
+            }
+        });
+        if (isBroken) {
+            in.skipBytes(in.readableBytes());
+        }
+    }
+
+    private void refuse(int id, Http2Error error) {
+        Http2Stream stream = streams.get(id);
+        if (stream == null) {
+            lastStream = Math.max(lastStream, id);
+            frames.reset(id, error);
+        } else {
+            stream.reset(error);
+        }
+        countReset();
+    }
+
+    private void countReset() {
+        long now = System.nanoTime();
+        if (now - resetsSinceNanos > RESETS_NANOS) {
+            resetsSinceNanos = now;
+            resets = 0;
+        }
+        if (++resets > STREAMS_MAX) {
+            fail(ENHANCE_YOUR_CALM);
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ignored) {
+        // The inherited method would ask for more bytes while nothing shall be read.
+        discardSomeReadBytes();
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ignored) {
+        boolean isWritable = context.channel().isWritable();
+        context.channel().config().setAutoRead(isWritable);
+        if (isWritable) {
+            // This call may come from within a write.
+            context.executor().execute(() -> inContext.execute(outbox::proceed));
+        }
+    }
+
+    // ---- The end
+
+    /** Takes no more requests, and closes the connection after the last answer. */
+    void drain() {
+        if (!isDraining) {
+            isDraining = true;
+            frames.goAway(lastStream, NO_ERROR);
+            closeWhenDrained();
+        }
+    }
+
+    void closed(int id, Http2Stream stream) {
+        streams.remove(id);
+        bodies.holds(stream, 0);
+        closeWhenDrained();
+    }
+
+    private void closeWhenDrained() {
+        if (isDraining && streams.isEmpty()) {
+            frames.flush();
+            var unused = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> context.close());
+        }
+    }
+
+    private void fail(Http2Error error) {
+        if (!isBroken) {
+            isBroken = true;
+            frames.goAway(lastStream, error);
+            frames.flush();
+            var unused = context.close();
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ignored) throws Exception {
+        isBroken = true;
+        inContext.execute(() -> List.copyOf(streams.values()).forEach(Http2Stream::close));
+        reader.close();
+        super.channelInactive(context);
+    }
+
+    /** Receiver of the client's frames. */
+    private final class Listener extends Http2FrameAdapter {
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext ignored,
+                int id,
+                Http2Headers headers,
+                int dependency,
+                short weight,
+                boolean exclusive,
+                int padding,
+                boolean last)
+                throws Http2Exception {
+            onHeadersRead(context, id, headers, padding, last);
+        }
+
+        @Override
+        public void onHeadersRead(
+                ChannelHandlerContext ignored, int id, Http2Headers headers, int padding, boolean last)
+                throws Http2Exception {
+            if (id % 2 == 0) {
+                throw Http2Exception.connectionError(PROTOCOL_ERROR, "the streams of a client have odd numbers");
+            }
+            if (isBroken) {
+                return; // The client was told that no later stream is processed, and may send its request elsewhere.
+            }
+            if (id > lastStream) {
+                open(id, headers, last);
+            } else if (streams.containsKey(id) && last) {
+                receive(id, streams.get(id), Unpooled.EMPTY_BUFFER, 0, true);
+            } else if (streams.containsKey(id)) {
+                refuse(id, PROTOCOL_ERROR);
+            }
+        }
+
+        private void open(int id, Http2Headers headers, boolean last) {
+            if (isDraining || streams.size() >= STREAMS_MAX || outbox.queuedBytes() > UNREAD_BYTES_MAX) {
+                lastStream = id;
+                frames.reset(id, REFUSED_STREAM);
+            } else if (headers.method() == null || headers.path() == null) {
+                refuse(id, PROTOCOL_ERROR);
+            } else {
+                lastStream = id;
+                Http2Stream stream =
+                        new Http2Stream(Http2Connection.this, id, headers, originOf(headers), streamWindow);
+                streams.put(id, stream);
+                if (last) {
+                    stream.receive(Unpooled.EMPTY_BUFFER, 0, true);
+                }
+                handler.accept(stream);
+            }
+        }
+
+        private Origin originOf(Http2Headers headers) {
+            CharSequence named = headers.authority();
+            CharSequence used = named == null ? headers.get("host", "") : named;
+            if (used != authority) { // HPACK gives the same object again.
+                authority = used;
+                origin = origins.apply(used.toString());
+            }
+            return origin;
+        }
+
+        @Override
+        public int onDataRead(ChannelHandlerContext ignored, int id, ByteBuf data, int padding, boolean last)
+                throws Http2Exception {
+            int length = data.readableBytes() + padding;
+            received += length;
+            if (received >= WINDOW_BYTES / 2) {
+                frames.windowUpdate(0, received);
+                received = 0;
+            }
+            Http2Stream stream = begun(id);
+            if (stream != null) {
+                receive(id, stream, data, length, last);
+            }
+            return length;
+        }
+
+        private void receive(int id, Http2Stream stream, ByteBuf data, int length, boolean last) {
+            if (stream.hasWholeRequest()) {
+                refuse(id, Http2Error.STREAM_CLOSED);
+            } else {
+                stream.receive(data, length, last);
+            }
+        }
+
+        /** The stream of a frame; null when it has ended. */
+        private Http2Stream begun(int id) throws Http2Exception {
+            if (id > lastStream) {
+                throw Http2Exception.connectionError(PROTOCOL_ERROR, "a stream begins with headers");
+            }
+            return streams.get(id);
+        }
+
+        @Override
+        public void onRstStreamRead(ChannelHandlerContext ignored, int id, long code) throws Http2Exception {
+            Http2Stream stream = begun(id);
+            if (stream != null) {
+                stream.close();
+                countReset();
+            }
+        }
+
+        @Override
+        public void onWindowUpdateRead(ChannelHandlerContext ignored, int id, int increment) throws Http2Exception {
+            if (id == 0) {
+                checkWindow(outbox.widen(increment));
+                return;
+            }
+            Http2Stream stream = begun(id);
+            if (stream != null && !stream.widen(increment)) {
+                refuse(id, FLOW_CONTROL_ERROR);
+            }
+        }
+
+        @Override
+        public void onSettingsRead(ChannelHandlerContext ignored, Http2Settings settings) throws Http2Exception {
+            Integer window = settings.initialWindowSize();
+            if (window != null && window != streamWindow) {
+                for (Http2Stream stream : streams.values()) {
+                    checkWindow(stream.widen(window - streamWindow));
+                }
+                streamWindow = window;
+                // Each change costs a step for every stream, as a mass of cancellations would.
+                countReset();
+            }
+            frames.settingsAck();
+        }
+
+        private static void checkWindow(boolean isValid) throws Http2Exception {
+            if (!isValid) {
+                throw Http2Exception.connectionError(FLOW_CONTROL_ERROR, "a window is too large");
+            }
+        }
+
+        @Override
+        public void onPingRead(ChannelHandlerContext ignored, long payload) {
+            frames.pingAck(payload);
+        }
+
+        @Override
+        public void onPushPromiseRead(
+                ChannelHandlerContext ignored, int id, int promised, Http2Headers headers, int padding)
+                throws Http2Exception {
+            throw Http2Exception.connectionError(PROTOCOL_ERROR, "a client does not push");
+        }
+    }
+}

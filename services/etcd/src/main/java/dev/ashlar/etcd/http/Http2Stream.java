@@ -1,0 +1,293 @@
+package dev.ashlar.etcd.http;
+
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Consumer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+/** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
+public final class Http2Stream implements Exchange {
+    /** Unsent bytes from which the client has too much to read: of this stream, or of its whole connection. */
+    private static final int FULL_BYTES = 64 << 10;
+
+    private static final int CONNECTION_FULL_BYTES = 1 << 20;
+
+    /** Size up to which a part is kept whatever the client has to read: it may tell the outcome of a write. */
+    private static final int SHORT_BYTES = 1 << 10;
+
+    private final Http2Connection connection;
+    private final FrameWriter frames;
+    private final Outbox outbox;
+    private final int id;
+    private final Http2Headers headers;
+    private final Origin origin;
+    private final Inbox inbox = new Inbox();
+    private final Promise<Void> gone = Promise.promise();
+    private Consumer<Inbox> reader = unread -> {};
+    /** Received bytes for which the client has no new credit yet. */
+    private int received;
+
+    private final Queue<byte[]> unsent = new ArrayDeque<>(1);
+    /** How much of the first unsent part has left. */
+    private int offset;
+
+    private long unsentBytes;
+    private long window;
+    private Runnable whenRead = () -> {};
+    private Optional<HeaderBlock> trailers = Optional.empty();
+    private boolean isEnded;
+    private boolean isClosed;
+
+    Http2Stream(Http2Connection connection, int id, Http2Headers headers, Origin origin, int window) {
+        this.connection = connection;
+        this.frames = connection.frames();
+        this.outbox = connection.outbox();
+        this.id = id;
+        this.headers = headers;
+        this.origin = origin;
+        this.window = window;
+    }
+
+    // ---- The request
+
+    @Override
+    public String method() {
+        return headers.method().toString();
+    }
+
+    @Override
+    public String path() {
+        String whole = headers.path().toString();
+        int query = whole.indexOf('?');
+        return query < 0 ? whole : whole.substring(0, query);
+    }
+
+    @Override
+    public String header(String name) {
+        return headers.get(name, "").toString();
+    }
+
+    @Override
+    public Origin origin() {
+        return origin;
+    }
+
+    /** Completes at the end of the answer, too. */
+    @Override
+    public Future<Void> gone() {
+        return gone.future();
+    }
+
+    @Override
+    public void hold() {
+        // The inbox keeps the body.
+    }
+
+    /** Has the body handed to a reader whenever more of it has come, and at its end. The reader takes what it can use. */
+    public void read(Consumer<Inbox> taker) {
+        reader = taker;
+        if (!isEnded && (inbox.size() > 0 || inbox.isComplete())) {
+            deliver();
+        }
+    }
+
+    @Override
+    public void read(int bytesMax, Consumer<byte[]> whole, Runnable tooLong) {
+        read(body -> {
+            if (body.size() > bytesMax) {
+                tooLong.run();
+            } else if (body.isComplete()) {
+                whole.accept(body.take(0, body.size()));
+            }
+        });
+    }
+
+    boolean hasWholeRequest() {
+        return inbox.isComplete();
+    }
+
+    /** @param length of the frame, with its padding */
+    void receive(ByteBuf data, int length, boolean last) {
+        received += length;
+        if (last) {
+            inbox.complete();
+        } else if (received >= Http2Connection.WINDOW_BYTES / 2) {
+            frames.windowUpdate(id, received);
+            received = 0;
+        }
+        if (!isEnded) {
+            inbox.add(data);
+            deliver();
+        }
+    }
+
+    private void deliver() {
+        reader.accept(inbox);
+        connection.holds(this, inbox.capacity());
+    }
+
+    // ---- The answer
+
+    @Override
+    public void answer(int status, String contentType, byte[] body) {
+        begin(HeaderBlock.of(
+                ":status", Integer.toString(status),
+                "content-type", contentType,
+                "content-length", Integer.toString(body.length)));
+        if (!method().equals("HEAD")) {
+            write(body);
+        }
+        end();
+    }
+
+    @Override
+    public void begin(String contentType) {
+        begin(HeaderBlock.of(":status", "200", "content-type", contentType));
+    }
+
+    public void begin(HeaderBlock head) {
+        if (!isEnded) {
+            frames.headers(id, head, false);
+        }
+    }
+
+    @Override
+    public void write(byte[] part) {
+        if (isEnded || part.length == 0) {
+            return;
+        }
+        if (part.length > SHORT_BYTES && outbox.queuedBytes() > Http2Connection.UNREAD_BYTES_MAX) {
+            reset(Http2Error.ENHANCE_YOUR_CALM);
+            return;
+        }
+        int sent = 0;
+        if (unsent.isEmpty()) {
+            for (int more = send(part, 0); more > 0; more = send(part, sent)) {
+                sent += more;
+            }
+            if (sent == part.length) {
+                return;
+            }
+            offset = sent;
+        }
+        unsent.add(part);
+        queued(part.length - sent);
+        awaitRoom();
+    }
+
+    /** Sends one frame, as far as there is room. Returns its size. */
+    private int send(byte[] part, int from) {
+        int length = outbox.take(Math.min(window, part.length - from));
+        if (length > 0) {
+            window -= length;
+            frames.data(id, part, from, length);
+        }
+        return length;
+    }
+
+    private void queued(long difference) {
+        unsentBytes += difference;
+        outbox.queued(difference);
+    }
+
+    private void awaitRoom() {
+        if (window > 0 && !unsent.isEmpty()) {
+            outbox.await(this);
+        }
+    }
+
+    /** Sends one frame of the unsent parts. */
+    void sendFrame() {
+        int length = send(unsent.element(), offset);
+        queued(-length);
+        offset += length;
+        if (offset == unsent.element().length) {
+            unsent.remove();
+            offset = 0;
+        }
+        if (!unsent.isEmpty()) {
+            awaitRoom();
+        } else if (isEnded) {
+            finish();
+        } else {
+            whenRead.run();
+        }
+    }
+
+    /** Returns false when the window would be larger than the protocol permits. */
+    boolean widen(int difference) {
+        window += difference;
+        awaitRoom();
+        return window <= Integer.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isFull() {
+        return unsentBytes >= FULL_BYTES || (unsentBytes > 0 && outbox.queuedBytes() >= CONNECTION_FULL_BYTES);
+    }
+
+    @Override
+    public void whenRead(Runnable task) {
+        whenRead = task;
+    }
+
+    /** Ends the answer with trailers, or with its only headers when it has not begun. */
+    public void end(HeaderBlock last) {
+        if (!isEnded) {
+            trailers = Optional.of(last);
+            end();
+        }
+    }
+
+    @Override
+    public void end() {
+        if (!isEnded) {
+            isEnded = true;
+            inbox.clear();
+            if (unsent.isEmpty()) {
+                finish();
+            }
+        }
+    }
+
+    private void finish() {
+        if (trailers.isPresent()) {
+            frames.headers(id, trailers.get(), true);
+        } else {
+            frames.end(id);
+        }
+        if (!inbox.isComplete()) {
+            // The client need not send the rest.
+            frames.reset(id, Http2Error.NO_ERROR);
+        }
+        close();
+    }
+
+    // ---- The end
+
+    /** Ends the stream at once, and tells the client. */
+    void reset(Http2Error error) {
+        frames.reset(id, error);
+        close();
+    }
+
+    /** Ends the stream at once, and drops what was not sent. */
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
+            isEnded = true;
+            inbox.clear();
+            unsent.clear();
+            queued(-unsentBytes);
+            outbox.forget(this);
+            connection.closed(id, this);
+            gone.complete();
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.ashlar.etcd.http;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.core.spi.tls.DefaultSslContextFactory;
+import io.vertx.core.spi.tls.SslContextFactory;
+
+/**
+ * One event loop's part of a port. Vert.x takes every connection for one of HTTP/1.1. A connection that begins with the preface
+ * of HTTP/2 is handed to an {@link Http2Connection}.
+ */
+public final class HttpPort {
+    /** Names of Vert.x's handlers. */
+    private static final String DECODER = "httpDecoder";
+
+    private static final String IDLE = "idle";
+
+    private final HttpServerOptions options;
+    private final Consumer<Exchange> handler;
+    private final PartialBodies bodies = new PartialBodies();
+    private final Set<Http2Connection> connections = new HashSet<>();
+    private boolean isDraining;
+
+    public HttpPort(HttpServerOptions options, Consumer<Exchange> handler) {
+        this.options = new HttpServerOptions(options)
+                .setHttp2ClearTextEnabled(false)
+                .setUseAlpn(false)
+                .setSslEngineOptions(new BothProtocols());
+        this.handler = handler;
+    }
+
+    /** Begins to listen. Returns the number of the port. */
+    public Future<Integer> open(Vertx vertx) {
+        return vertx.createHttpServer(options)
+                .connectionHandler(connection -> {
+                    ConnectionBase base = (ConnectionBase) connection;
+                    base.channel().pipeline().addBefore(DECODER, null, new Preface(base));
+                })
+                .requestHandler(request -> handler.accept(new Http1Exchange(request)))
+                .listen()
+                .map(server -> server.actualPort());
+    }
+
+    /** Sends the clients of HTTP/2 elsewhere: their connections end with their last answer. The others end with the port. */
+    public void drain() {
+        isDraining = true;
+        List.copyOf(connections).forEach(Http2Connection::drain);
+    }
+
+    /** Reader of a connection's first bytes. It leaves when they have told the protocol. */
+    private final class Preface extends ByteToMessageDecoder {
+        private final ConnectionBase base;
+
+        Preface(ConnectionBase base) {
+            this.base = base;
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> none) {
+            ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+            int length = Math.min(in.readableBytes(), preface.readableBytes());
+            if (!ByteBufUtil.equals(in, in.readerIndex(), preface, 0, length)) {
+                context.pipeline().remove(this);
+            } else if (length == preface.readableBytes()) {
+                in.skipBytes(length);
+                takeOver(context.pipeline());
+                context.pipeline().remove(this);
+            }
+        }
+
+        private void takeOver(ChannelPipeline pipeline) {
+            String address = base.remoteAddress().hostAddress();
+            Http2Connection connection = new Http2Connection(
+                    base.getContext()::dispatch,
+                    authority -> Origin.of(address, Optional.ofNullable(base.sslSession()), authority),
+                    bodies,
+                    handler);
+            if (pipeline.get(IDLE) != null) {
+                pipeline.remove(IDLE);
+                pipeline.addBefore(
+                        DECODER,
+                        IDLE,
+                        new IdleStateHandler(0, 0, options.getIdleTimeout(), options.getIdleTimeoutUnit()));
+            }
+            pipeline.replace(DECODER, null, connection);
+            connections.add(connection);
+            var unused = pipeline.channel().closeFuture().addListener(closed -> connections.remove(connection));
+            if (isDraining) {
+                connection.drain();
+            }
+        }
+    }
+
+    /** TLS that offers HTTP/2 by ALPN, as gRPC demands, although Vert.x is told not to use it. */
+    private static final class BothProtocols extends JdkSSLEngineOptions {
+        @Override
+        public JdkSSLEngineOptions copy() {
+            return this;
+        }
+
+        @Override
+        public SslContextFactory sslContextFactory() {
+            return new DefaultSslContextFactory(SslProvider.JDK, false) {
+                @Override
+                public SslContextFactory useAlpn(boolean ignored) {
+                    return super.useAlpn(true);
+                }
+
+                @Override
+                public SslContextFactory applicationProtocols(List<String> ignored) {
+                    return super.applicationProtocols(List.of("h2", "http/1.1"));
+                }
+            };
+        }
+    }
+}

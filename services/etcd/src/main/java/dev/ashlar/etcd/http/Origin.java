@@ -1,0 +1,26 @@
+package dev.ashlar.etcd.http;
+
+import java.util.Optional;
+import javax.net.ssl.SSLSession;
+
+import io.vertx.core.net.HostAndPort;
+
+/**
+ * The two ends of a request.
+ *
+ * @param address address of the client
+ * @param session TLS session; empty without TLS
+ * @param host host name that the client has used; empty when it names none
+ * @param url base URL that the client has used, such as {@code http://store:2379}
+ */
+public record Origin(String address, Optional<SSLSession> session, String host, String url) {
+    /** @param authority as the request has it; empty when it has none. One that is not valid counts as a host name */
+    static Origin of(String address, Optional<SSLSession> session, String authority) {
+        HostAndPort parsed = HostAndPort.parseAuthority(authority, -1);
+        return new Origin(
+                address,
+                session,
+                parsed == null ? authority : parsed.host(),
+                (session.isPresent() ? "https://" : "http://") + authority);
+    }
+}

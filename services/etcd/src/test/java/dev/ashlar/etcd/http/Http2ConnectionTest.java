@@ -1,0 +1,301 @@
+package dev.ashlar.etcd.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Headers;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class Http2ConnectionTest {
+    private static final int FIRST_WINDOW = 65_535;
+    private static final HeaderBlock TRAILERS = HeaderBlock.of("status", "done");
+
+    private final PartialBodies bodies = new PartialBodies();
+    private final FrameClient client = new FrameClient(bodies);
+    private final Random random = new Random(1);
+
+    private byte[] bytes(int length) {
+        byte[] bytes = new byte[length];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    @Test
+    void aRequestComesWholeHoweverItsBytesAreCut() {
+        byte[] body = bytes(40_000);
+        byte[] wire = client.headers(1, FrameClient.request().add("token", "secret"), false)
+                .data(1, body, 7, true)
+                .bytes();
+
+        for (int from = 0, length; from < wire.length; from += length) {
+            length = Math.min(wire.length - from, 1 + random.nextInt(from < 200 ? 3 : 5_000));
+            client.server.writeInbound(Unpooled.wrappedBuffer(wire, from, length));
+        }
+
+        Http2Stream stream = client.streams.getFirst();
+        List<byte[]> read = new ArrayList<>();
+        stream.read(body.length, read::add, () -> {});
+        assertThat(read).containsExactly(body);
+        assertThat(List.of(stream.method(), stream.path(), stream.header("token"), stream.header("other")))
+                .containsExactly("POST", "/call", "secret", "");
+        assertThat(stream.origin().url()).isEqualTo("http://team:2379");
+    }
+
+    @Test
+    void eachRequestHasTheHostThatItNames() {
+        client.open(1);
+        client.headers(3, FrameClient.request().authority("other"), true).send();
+        client.open(5);
+        client.headers(7, FrameClient.request().authority("user@team"), true).send();
+
+        assertThat(client.streams)
+                .extracting(stream -> stream.origin().host())
+                .containsExactly("team", "other", "team", "user@team");
+    }
+
+    @Test
+    void theAnswersOfOneRoundLeaveInOneWrite() {
+        String longText = "x".repeat(300);
+        List<Http2Stream> streams = List.of(client.open(1), client.open(3));
+
+        streams.getFirst().answer(404, "text/plain", bytes(3));
+        streams.getLast().end(HeaderBlock.of(":status", "200", "text", longText));
+
+        client.server.runPendingTasks();
+        assertThat(client.server.outboundMessages()).hasSize(1);
+        assertThat(client.received())
+                .containsExactly(
+                        "1 :status=404 content-type=text/plain content-length=3",
+                        "1 data 3",
+                        "1 data 0 end",
+                        "3 :status=200 text=" + longText + " end");
+        assertThat(streams).allMatch(stream -> stream.gone().isComplete());
+    }
+
+    @Test
+    void anAnswerWaitsForTheWindowsOfStreamAndConnection() {
+        byte[] answer = bytes(200_000);
+        Http2Stream stream = client.open(1);
+        stream.write(answer);
+        stream.end(TRAILERS);
+
+        client.received();
+        assertThat(client.data.size()).isEqualTo(FIRST_WINDOW);
+        assertThat(client.window(1, 1_000_000).send().received()).isEmpty();
+        assertThat(client.window(0, 10).send().received()).containsExactly("1 data 10");
+        assertThat(client.window(0, 1_000_000).send().received()).endsWith("1 status=done end");
+        assertThat(client.data.toByteArray()).isEqualTo(answer);
+    }
+
+    @Test
+    void aChangeOfTheSettingsMovesTheWindowsOfOpenStreams() {
+        client.streamWindows(10).send().open(1).write(bytes(100));
+        assertThat(client.received()).containsExactly("1 data 10");
+
+        assertThat(client.streamWindows(0).window(1, 10).send().received()).isEmpty();
+
+        assertThat(client.streamWindows(30).send().received()).containsExactly("1 data 30");
+    }
+
+    @Test
+    void aShortAnswerDoesNotStandBehindALongOne() {
+        client.streamWindows(1 << 20).send().open(1).write(bytes(1 << 20));
+        client.open(3).write(bytes(5));
+        client.received();
+
+        assertThat(client.window(0, 20_000).send().received())
+                .containsExactly("1 data 16384", "3 data 5", "1 data 3611");
+    }
+
+    @Test
+    void aWriterLearnsWhenTheClientHasReadEverything() {
+        Http2Stream stream = client.open(1);
+        AtomicInteger told = new AtomicInteger();
+        stream.whenRead(told::incrementAndGet);
+        stream.write(bytes(3 * FIRST_WINDOW));
+        assertThat(stream.isFull()).isTrue();
+
+        client.window(0, 1 << 20).window(1, 2 * FIRST_WINDOW - 1).send();
+        assertThat(told).hasValue(0);
+        client.window(1, 1).send();
+
+        assertThat(told).hasValue(1);
+        assertThat(stream.isFull()).isFalse();
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsNeitherReadNorWrittenTo() {
+        Http2Stream stream = client.open(1);
+        client.server.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
+        stream.write(bytes(5));
+
+        assertThat(client.received()).isEmpty();
+        assertThat(client.server.config().isAutoRead()).isFalse();
+
+        client.server.unsafe().outboundBuffer().setUserDefinedWritability(1, true);
+        assertThat(client.received()).containsExactly("1 data 5");
+        assertThat(client.server.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void aClientGetsNewCreditAlsoForStreamsThatHaveEnded() {
+        int half = Http2Connection.WINDOW_BYTES / 2;
+        client.headers(1, FrameClient.request(), false).send();
+        client.streams.getFirst().read(body -> body.take(body.size(), 0));
+
+        assertThat(client.data(1, bytes(half), 0, false).send().received())
+                .containsExactly("0 window " + half, "1 window " + half);
+
+        client.streams.getFirst().end(TRAILERS);
+        assertThat(client.data(1, bytes(half), 0, false).send().received())
+                .containsExactly("1 status=done end", "1 reset NO_ERROR", "0 window " + half);
+    }
+
+    @Test
+    void aCancelledStreamSendsNothingMore() {
+        Http2Stream stream = client.open(1);
+        stream.write(bytes(2 * FIRST_WINDOW));
+        client.received();
+
+        client.cancel(1).window(0, 1 << 20).window(1, 1 << 20).ping(7).send();
+        stream.write(bytes(1));
+        stream.end(TRAILERS);
+
+        assertThat(stream.gone().isComplete()).isTrue();
+        assertThat(client.received()).containsExactly("pong 7");
+        assertThat(client.connection.outbox().queuedBytes()).isZero();
+    }
+
+    @Test
+    void allStreamsEndWithTheirConnection() {
+        Http2Stream stream = client.open(1);
+
+        var unused = client.server.close();
+
+        assertThat(stream.gone().isComplete()).isTrue();
+    }
+
+    @Test
+    void aDrainedConnectionEndsWithItsLastAnswer() {
+        Http2Stream stream = client.open(1);
+
+        client.connection.drain();
+        client.headers(3, FrameClient.request(), false)
+                .data(3, bytes(1), 0, true)
+                .send();
+
+        assertThat(client.received()).containsExactly("go away after 1 NO_ERROR", "3 reset REFUSED_STREAM");
+        assertThat(client.server.isOpen()).isTrue();
+        stream.end(TRAILERS);
+        assertThat(client.received()).containsExactly("1 status=done end");
+        assertThat(client.server.isOpen()).isFalse();
+    }
+
+    @Test
+    void streamsBeyondTheLimitAreRefused() {
+        int beyond = 2 * Http2Connection.STREAMS_MAX + 1;
+        for (int id = 1; id <= beyond; id += 2) {
+            client.headers(id, FrameClient.request(), true);
+        }
+
+        assertThat(client.send().received()).containsExactly(beyond + " reset REFUSED_STREAM");
+    }
+
+    @Test
+    void aClientWithTooManyUnreadAnswersGetsOnlyShortOnesAndNoMoreStreams() {
+        List<Http2Stream> streams = List.of(client.open(1), client.open(3), client.open(5));
+        streams.getFirst().write(new byte[(int) Http2Connection.UNREAD_BYTES_MAX + 2 * FIRST_WINDOW]);
+        client.received();
+
+        streams.get(1).write(bytes(100_000));
+        streams.get(2).write(bytes(100));
+
+        assertThat(client.headers(7, FrameClient.request(), true).send().received())
+                .containsExactly("3 reset ENHANCE_YOUR_CALM", "7 reset REFUSED_STREAM");
+    }
+
+    @Test
+    void aMassOfCancellationsCostsTheConnection() {
+        for (int id = 1; id <= 2 * Http2Connection.STREAMS_MAX + 1; id += 2) {
+            client.headers(id, FrameClient.request(), true).cancel(id);
+        }
+
+        client.headers(20_003, FrameClient.request(), true);
+
+        assertThat(client.send().received()).containsExactly("go away after 20001 ENHANCE_YOUR_CALM");
+        assertThat(client.streams).as("no request behind the last stream").hasSize(10_001);
+        assertThat(client.server.isOpen()).isFalse();
+    }
+
+    @Test
+    void theOldestIncompleteMessagesOfAnyConnectionMakeRoom() {
+        FrameClient other = new FrameClient(bodies);
+        other.headers(1, FrameClient.request(), false)
+                .data(1, bytes(1), 0, false)
+                .send();
+        byte[] part = new byte[1 << 20];
+
+        for (int id = 1; id <= 2 * PartialBodies.BYTES_MAX / part.length; id += 2) {
+            client.headers(id, FrameClient.request(), false)
+                    .data(id, part, 0, false)
+                    .send();
+        }
+
+        assertThat(other.received()).containsExactly("1 reset ENHANCE_YOUR_CALM");
+        assertThat(client.streams.getLast().gone().isComplete()).isFalse();
+    }
+
+    @Test
+    void aWrongRequestCostsItsStreamAlone() {
+        client.headers(1, FrameClient.request().add("long", "x".repeat(Http2Connection.HEADERS_BYTES_MAX)), false);
+        client.data(1, bytes(1), 0, true);
+        Http2Headers withoutPath = FrameClient.request();
+        withoutPath.remove(":path");
+        client.headers(3, withoutPath, true).send().open(5);
+        client.data(5, bytes(1), 0, true).send();
+
+        assertThat(client.received())
+                .containsExactly("1 reset PROTOCOL_ERROR", "3 reset PROTOCOL_ERROR", "5 reset STREAM_CLOSED");
+        assertThat(client.server.isOpen()).isTrue();
+    }
+
+    @Test
+    void aBreachOfTheProtocolCostsTheConnection() {
+        assertThat(client.data(9, bytes(1), 0, true).send().received())
+                .containsExactly("go away after 0 PROTOCOL_ERROR");
+        assertThat(new FrameClient(bodies).window(0, Integer.MAX_VALUE).send().received())
+                .containsExactly("go away after 0 FLOW_CONTROL_ERROR");
+    }
+
+    /** An exception of the connection would fail the write, and a broken frame the read. */
+    @Test
+    void damagedFramesGetValidAnswers() {
+        for (int round = 0; round < 2_000; round++) {
+            FrameClient damaged = new FrameClient(bodies);
+            byte[] wire = damaged.streamWindows(100)
+                    .headers(1, FrameClient.request(), false)
+                    .data(1, bytes(20), 3, false)
+                    .window(1, 5)
+                    .ping(1)
+                    .headers(3, FrameClient.request(), true)
+                    .cancel(3)
+                    .bytes();
+            for (int i = random.nextInt(3); i >= 0; i--) {
+                wire[random.nextInt(wire.length)] =
+                        (byte) (random.nextBoolean() ? random.nextInt(10) : random.nextInt());
+            }
+
+            damaged.server.writeInbound(Unpooled.wrappedBuffer(wire));
+            damaged.streams.forEach(stream -> stream.answer(200, "text/plain", bytes(200)));
+
+            assertThat(damaged.received()).noneMatch(frame -> frame.contains("INTERNAL_ERROR"));
+            var unused = damaged.server.close();
+            assertThat(damaged.streams).allMatch(stream -> stream.gone().isComplete());
+        }
+    }
+}
