@@ -72,9 +72,6 @@ public final class ApiFigures implements Callable<Integer> {
     @Option(names = "--burn-in", defaultValue = "40", description = "seconds of load per cluster before all rounds")
     int burnInSeconds;
 
-    @Option(names = "--native", description = "run native executables instead of jars")
-    boolean executables;
-
     @Option(names = "--watchers", defaultValue = "1000", description = "default ${DEFAULT-VALUE}")
     int watchers;
 
@@ -119,7 +116,7 @@ public final class ApiFigures implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Path binary = EtcdBinary.find()
                 .orElseThrow(() -> new IllegalStateException("no etcd: set ETCD to its path, or put it on the PATH"));
-        AshlarCluster.Options options = executables ? scene.options().ofExecutables() : scene.options();
+        AshlarCluster.Options options = scene.options();
         Path raw = options.dir().resolve("api.jsonl");
         AlternatingRuns race =
                 new AlternatingRuns(generator, raw, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
@@ -269,7 +266,7 @@ public final class ApiFigures implements Callable<Integer> {
                         + " %d s of warm-up and %d s counted, after %d s of burn-in.%n%n")
                 .formatted(
                         etcdVersion,
-                        executables ? " (native executables)" : "",
+                        scene.isNative() ? " (native executables)" : "",
                         scene.coordinators(),
                         payload.keyCount(),
                         rounds,

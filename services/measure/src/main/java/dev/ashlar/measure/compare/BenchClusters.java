@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -25,7 +26,7 @@ import dev.ashlar.measure.process.WorkDirectory;
 final class BenchClusters implements AutoCloseable {
     /** Names of our targets. Those without shards are asked by etcd's API, with the client and the calls of `etcd-grpc`. */
     static final Pattern OURS = Pattern.compile(
-            "(?<cluster>(?<kind>ashlar|native)-(etcd-api|(?<shards>\\d{1,3})))(-(?<way>any|gathered))?");
+            "(?<cluster>(?<kind>ashlar|native|released|upgraded)-(etcd-api|(?<shards>\\d{1,3})))(-(?<way>any|gathered))?");
 
     private static final int ETCD_PORT = 23_790;
     private static final int ASHLAR_PORT = 28_080;
@@ -34,20 +35,23 @@ final class BenchClusters implements AutoCloseable {
     private static final int GATHER = 4;
 
     private final Path home;
+    private final Optional<Path> released;
     private final Path dir;
     private final Map<String, Cluster> clusters = new LinkedHashMap<>();
     private final List<MeasuredTarget> contestants = new ArrayList<>();
     private String etcdVersion = "none";
 
-    private BenchClusters(Path home, Path dir) {
+    private BenchClusters(Path home, Optional<Path> released, Path dir) {
+        this.released = released;
         this.home = home;
         this.dir = dir;
     }
 
     /** Starts what the targets need. */
-    static BenchClusters open(Path home, Path dir, List<String> targets) throws IOException, InterruptedException {
+    static BenchClusters open(Path home, Optional<Path> released, Path dir, List<String> targets)
+            throws IOException, InterruptedException {
         WorkDirectory.empty(dir);
-        BenchClusters arena = new BenchClusters(home, dir);
+        BenchClusters arena = new BenchClusters(home, released, dir);
         try {
             for (String target : targets) {
                 arena.contestants.add(arena.contestant(target));
@@ -89,14 +93,31 @@ final class BenchClusters implements AutoCloseable {
             return running;
         }
         int port = ASHLAR_PORT + clusters.size() * PORTS_PER_CLUSTER;
-        AshlarCluster.Options options = AshlarCluster.Options.of(home, dir.resolve(name), 3, 1, port);
-        options = target.group("shards") == null
-                ? options.withEtcdApi()
-                : options.withShards(Integer.parseInt(target.group("shards")));
         AshlarCluster cluster =
-                AshlarCluster.start(target.group("kind").equals("native") ? options.ofExecutables() : options);
+                switch (target.group("kind")) {
+                    case "native" ->
+                        AshlarCluster.start(options(target, home, port).ofExecutables());
+                    case "released" -> AshlarCluster.start(options(target, released(), port));
+                    case "upgraded" -> {
+                        AshlarCluster.start(options(target, released(), port)).close();
+                        yield AshlarCluster.start(options(target, home, port));
+                    }
+                    default -> AshlarCluster.start(options(target, home, port));
+                };
         clusters.put(name, cluster);
         return cluster;
+    }
+
+    private AshlarCluster.Options options(Matcher target, Path programs, int port) {
+        AshlarCluster.Options options =
+                AshlarCluster.Options.of(programs, dir.resolve(target.group("cluster")), 3, 1, port);
+        return target.group("shards") == null
+                ? options.withEtcdApi()
+                : options.withShards(Integer.parseInt(target.group("shards")));
+    }
+
+    private Path released() {
+        return released.orElseThrow(() -> new IllegalArgumentException("this target needs --released"));
     }
 
     private EtcdCluster etcd() throws InterruptedException {

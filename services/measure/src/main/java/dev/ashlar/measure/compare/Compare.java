@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -71,6 +72,12 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--home", defaultValue = ".", description = "root of the sources, with built services")
     Path home;
 
+    @Option(
+            names = "--released",
+            description =
+                    "built sources of the last release, for the targets released-N, and upgraded-N (made by it, and run by HOME)")
+    Path released;
+
     @Option(names = "--dir", description = "where data goes; emptied first (default HOME/.ashlar/bench)")
     Path dir;
 
@@ -85,7 +92,7 @@ public final class Compare implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Path data = dir == null ? home.resolve(".ashlar/bench") : dir;
-        try (BenchClusters arena = BenchClusters.open(home, data, targets)) {
+        try (BenchClusters arena = BenchClusters.open(home, Optional.ofNullable(released), data, targets)) {
             List<Measured> measured = measure(arena, data.resolve("compare.jsonl"));
             Report report = new Report(measured);
             String ratios = report.ratios();

@@ -72,6 +72,9 @@ public final class BesideJvm implements Callable<Integer> {
         ObjectNode json = scene.json("native");
         for (boolean executables : new boolean[] {false, true}) {
             ObjectNode figures = json.putObject(executables ? "native" : "jvm");
+            if (scene.isNative()) {
+                throw new IllegalArgumentException("this command runs both kinds; leave --native out");
+            }
             AshlarCluster.Options options = scene.options();
             measure(AshlarCluster.start(executables ? options.ofExecutables() : options), figures);
         }

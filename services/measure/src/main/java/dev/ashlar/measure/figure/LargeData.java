@@ -43,9 +43,6 @@ public final class LargeData implements Callable<Integer> {
     @Option(names = "--gib", split = ",", defaultValue = "1,10", description = "of values (default ${DEFAULT-VALUE})")
     List<Integer> sizes;
 
-    @Option(names = "--native", description = "run native executables instead of jars")
-    boolean executables;
-
     @Mixin
     Scene scene;
 
@@ -60,7 +57,7 @@ public final class LargeData implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> head = new ArrayList<>(List.of(executables ? "native stores" : "JVM stores"));
+        List<String> head = new ArrayList<>(List.of(scene.isNative() ? "native stores" : "JVM stores"));
         for (int gib : sizes) {
             head.add(gib + " GiB, " + gib * KEYS_PER_GIB / 1_000_000 + " million keys");
             measure(gib * KEYS_PER_GIB);
@@ -74,7 +71,6 @@ public final class LargeData implements Callable<Integer> {
 
     private void measure(int keys) throws IOException, InterruptedException {
         AshlarCluster.Options all = scene.options().withShards(1);
-        all = executables ? all.ofExecutables() : all;
         Path backup = all.dir().resolve("backup").toAbsolutePath();
         peakBytes = 0;
         try (AshlarCluster cluster = AshlarCluster.start(all.beside("first", 0))) {

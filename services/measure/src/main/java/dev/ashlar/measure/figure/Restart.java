@@ -36,9 +36,6 @@ public final class Restart implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "3", description = "default ${DEFAULT-VALUE}")
     int rounds;
 
-    @Option(names = "--native", description = "run native executables instead of jars")
-    boolean executables;
-
     @Mixin
     Scene scene;
 
@@ -62,10 +59,10 @@ public final class Restart implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<List<String>> rows = new ArrayList<>();
-        ObjectNode json = scene.json(executables ? "restart-native" : "restart");
+        ObjectNode json = scene.json(scene.isNative() ? "restart-native" : "restart");
         json.put("mib", filling.mib);
         AshlarCluster.Options options = scene.options();
-        try (AshlarCluster cluster = AshlarCluster.start(executables ? options.ofExecutables() : options);
+        try (AshlarCluster cluster = AshlarCluster.start(options);
                 Target target = Scene.target(cluster)) {
             filling.fill(cluster, target, filling.payload());
             for (Kind kind : Kind.values()) {
@@ -95,7 +92,7 @@ public final class Restart implements Callable<Integer> {
                 json,
                 Markdown.table(
                         List.of(
-                                executables ? "restart of a native store" : "restart of a store",
+                                scene.isNative() ? "restart of a native store" : "restart of a store",
                                 "rounds",
                                 "slowest stop s",
                                 "ready s, median",
@@ -109,7 +106,7 @@ public final class Restart implements Callable<Integer> {
         return ("A %s store with %d MiB of values is ready %.1f s after a clean stop and %.1f s after kill -9. With an empty"
                         + " disk it has all its replicas again after %.1f s. Medians of %d.")
                 .formatted(
-                        executables ? "native" : "JVM",
+                        scene.isNative() ? "native" : "JVM",
                         filling.mib,
                         medianSeconds(json, Kind.CLEAN),
                         medianSeconds(json, Kind.KILLED),

@@ -40,7 +40,10 @@ public final class Scene {
     @Option(names = "--port-offset", defaultValue = "0", description = "added to the ports of all processes")
     int portOffset;
 
-    /** Starts an empty cluster from the built jars. */
+    @Option(names = "--native", description = "run native executables instead of jars")
+    boolean executables;
+
+    /** Starts an empty cluster. */
     AshlarCluster start() throws IOException, InterruptedException {
         return AshlarCluster.start(options());
     }
@@ -48,7 +51,12 @@ public final class Scene {
     /** The cluster that the options describe; its directory is emptied. */
     public AshlarCluster.Options options() throws IOException {
         Path data = WorkDirectory.empty(dir == null ? home.resolve(".ashlar/bench-figures") : dir);
-        return AshlarCluster.Options.of(home, data, coordinators, shards, PORT + portOffset);
+        AshlarCluster.Options options = AshlarCluster.Options.of(home, data, coordinators, shards, PORT + portOffset);
+        return executables ? options.ofExecutables() : options;
+    }
+
+    public boolean isNative() {
+        return executables;
     }
 
     /** A target that sends each key to its shard's leader. */

@@ -54,9 +54,6 @@ public final class GoClient implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "2", description = "default ${DEFAULT-VALUE}")
     int rounds;
 
-    @Option(names = "--native", description = "run native executables instead of jars")
-    boolean executables;
-
     @Mixin
     Scene scene;
 
@@ -94,7 +91,7 @@ public final class GoClient implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         AshlarCluster.Options options = scene.options().withShards(1).withEtcdApi();
         List<List<String>> rows = new ArrayList<>();
-        try (AshlarCluster ashlar = AshlarCluster.start(executables ? options.ofExecutables() : options);
+        try (AshlarCluster ashlar = AshlarCluster.start(options);
                 EtcdCluster etcd =
                         EtcdCluster.start(EtcdBinary.require(), options.dir().resolve("etcd"), 3, ETCD_PORT)) {
             Server ours = new Server(ashlar, ashlar.etcdMembers());
@@ -109,7 +106,7 @@ public final class GoClient implements Callable<Integer> {
         scene.publish(
                 scene.json("go-client"),
                 "%s stores divided by etcd %s, 64 clients on 4 connections, %d rounds:%n%n"
-                                .formatted(executables ? "Native" : "JVM", EtcdBinary.version(), rounds)
+                                .formatted(scene.isNative() ? "Native" : "JVM", EtcdBinary.version(), rounds)
                         + Markdown.table(List.of("", "a second", "p99", "CPU"), rows));
         return 0;
     }
@@ -129,7 +126,7 @@ public final class GoClient implements Callable<Integer> {
 
     private List<String> compare(Load load, Server ashlar, Server etcd) throws IOException, InterruptedException {
         run(etcd, load.arguments());
-        for (int i = 0; i < (executables ? 1 : JVM_WARM_UPS); i++) {
+        for (int i = 0; i < (scene.isNative() ? 1 : JVM_WARM_UPS); i++) {
             run(ashlar, load.arguments());
         }
         Result ours = Result.NONE;

@@ -63,9 +63,6 @@ public final class ManyKeyspaces implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "30", description = "of each measurement (default ${DEFAULT-VALUE})")
     int seconds;
 
-    @Option(names = "--native", description = "run native executables instead of jars")
-    boolean executables;
-
     @Mixin
     Scene scene;
 
@@ -106,7 +103,7 @@ public final class ManyKeyspaces implements Callable<Integer> {
 
     private void measureKeyspaces(int count) throws IOException, InterruptedException {
         AshlarCluster.Options options = scene.options().withShards(1).withEtcdApi();
-        try (AshlarCluster cluster = AshlarCluster.start(executables ? options.ofExecutables() : options);
+        try (AshlarCluster cluster = AshlarCluster.start(options);
                 HttpClient http = client()) {
             List<InetSocketAddress> stores = cluster.etcdMembers();
             List<Team> teams = IntStream.range(0, count)
@@ -121,7 +118,7 @@ public final class ManyKeyspaces implements Callable<Integer> {
                                 .build());
             }
             measure(
-                    "%,d keyspaces in one %s cluster".formatted(count, executables ? "native" : "JVM"),
+                    "%,d keyspaces in one %s cluster".formatted(count, scene.isNative() ? "native" : "JVM"),
                     teams,
                     cluster.processes());
         }
