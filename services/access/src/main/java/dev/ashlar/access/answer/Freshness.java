@@ -22,9 +22,11 @@ public final class Freshness {
 
     private static volatile Second now = Second.of(0);
 
-    private record Second(long epochS, CharSequence text) {
+    private record Second(long epochS, CharSequence text, String lines) {
         static Second of(long epochS) {
-            return new Second(epochS, HttpHeaders.createOptimized(FORM.format(Instant.ofEpochSecond(epochS))));
+            String date = FORM.format(Instant.ofEpochSecond(epochS));
+            return new Second(
+                    epochS, HttpHeaders.createOptimized(date), "\r\ndate: " + date + "\r\ncache-control: no-store");
         }
     }
 
@@ -32,17 +34,22 @@ public final class Freshness {
 
     /** Sets both. A route whose answers may be kept replaces {@code Cache-Control}. */
     public static void set(HttpServerResponse response) {
-        response.headers().set(HttpHeaders.DATE, date()).set(HttpHeaders.CACHE_CONTROL, NO_STORE);
+        response.headers().set(HttpHeaders.DATE, second().text).set(HttpHeaders.CACHE_CONTROL, NO_STORE);
+    }
+
+    /** Both as lines of a head, each behind a line break. */
+    public static String lines() {
+        return second().lines;
     }
 
     /** One text a second, which all answers share. */
-    private static CharSequence date() {
+    private static Second second() {
         long epochS = System.currentTimeMillis() / 1_000;
         Second second = now;
         if (second.epochS != epochS) {
             second = Second.of(epochS);
             now = second;
         }
-        return second.text;
+        return second;
     }
 }

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
+import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -99,6 +100,23 @@ public final class AccessFilter {
     public boolean permits(HttpServerRequest request, Permission need) {
         return tokens.isEmpty()
                 || need.isMetBy(tokenNow(request, tokens.get().get()).orElseThrow(AccessFilter::gone));
+    }
+
+    /**
+     * Whether a request that comes from no web page would surely pass: its connection has passed with the same token of a client
+     * before, and the token permits this. False decides nothing: the request must then come through {@link #handle}.
+     */
+    public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
+        if (tokens.isEmpty()) {
+            return true;
+        }
+        CachedCredential before = channel.attr(ACCEPTED).get();
+        return before != null
+                && authorization.isPresent()
+                && before.isAgain(tokens.get().get().edition(), authorization.get())
+                && attempts.isQuiet()
+                && !before.token().isPeer()
+                && need.isMetBy(before.token());
     }
 
     /**

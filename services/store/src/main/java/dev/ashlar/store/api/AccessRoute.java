@@ -10,6 +10,7 @@ import jakarta.inject.Singleton;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.netty.channel.Channel;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -61,14 +62,15 @@ public class AccessRoute {
 
     private final AccessFilter filter;
     private final Origins origins;
-    private final StoreConfig config;
+    private final ConcurrencyLimit limit;
     private final MeterRegistry metrics;
 
     @Inject
     AccessRoute(Access access, StoreConfig config, MeterRegistry metrics) {
         this.origins = Origins.of(config.corsOrigins());
         this.filter = access.filter(RULES, origins);
-        this.config = config;
+        this.limit = new ConcurrencyLimit(
+                Limits.CONCURRENCY_MIN, config.concurrencyMax(), config.concurrencyTargetMs() * 1_000_000);
         this.metrics = metrics;
     }
 
@@ -76,8 +78,6 @@ public class AccessRoute {
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);
-        ConcurrencyLimit limit = new ConcurrencyLimit(
-                Limits.CONCURRENCY_MIN, config.concurrencyMax(), config.concurrencyTargetMs() * 1_000_000);
         Admission admission = new Admission(limit, AccessRoute::isShort, Headers.FORWARDED.toString());
         router.route().order(Admission.ORDER).handler(admission::handle);
         Gauge.builder("ashlar_concurrency_limit", limit, ConcurrencyLimit::limit)
@@ -99,6 +99,15 @@ public class AccessRoute {
      */
     public Optional<ApiException> refusalNow(HttpServerRequest request, String path) {
         return filter.refusalNow(request, path);
+    }
+
+    ConcurrencyLimit limit() {
+        return limit;
+    }
+
+    /** See {@link AccessFilter#passesAgain}. */
+    boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
+        return filter.passesAgain(channel, authorization, need);
     }
 
     /** Refuses what the token of a request does not permit now. See {@link AccessFilter#require}. */

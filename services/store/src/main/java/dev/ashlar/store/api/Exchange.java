@@ -22,6 +22,8 @@ import dev.ashlar.store.routing.LeaderWait;
  * {@link #onLoop} may be called from elsewhere.
  */
 final class Exchange extends Deadlines.Entry {
+    static final String NOT_CONFIRMED = "the write was not confirmed in time";
+
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Context context;
@@ -201,7 +203,11 @@ final class Exchange extends Deadlines.Entry {
 
     /** The text of a timeout: a client must know whether it may simply try again. */
     ApiException unknownOutcome(String why) {
-        String retry = idempotencyKey().isPresent()
+        return unknownOutcome(why, idempotencyKey().isPresent());
+    }
+
+    static ApiException unknownOutcome(String why, boolean hasIdempotencyKey) {
+        String retry = hasIdempotencyKey
                 ? "A retry with the same Idempotency-Key is safe."
                 : "Read the key before writing again, or use an Idempotency-Key to make retries safe.";
         return new ApiException(
@@ -211,7 +217,7 @@ final class Exchange extends Deadlines.Entry {
     @Override
     protected void expired() {
         if (isWrite() && (sentElsewhere || perhapsDone)) {
-            fail(unknownOutcome("the write was not confirmed in time"));
+            fail(unknownOutcome(NOT_CONFIRMED));
         } else {
             fail(new ApiException(ErrorCode.NO_LEADER, "no leader of shard " + shard + " answered in time", 1_000));
         }

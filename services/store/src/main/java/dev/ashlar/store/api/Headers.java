@@ -57,6 +57,14 @@ public final class Headers {
         }
     }
 
+    /** The same headers as lines of a head, each behind a line break. */
+    static void valueType(StringBuilder head, String contentType) {
+        head.append("\r\ncontent-type: ").append(contentType);
+        if (!INERT.contains(contentType)) {
+            head.append("\r\n" + POLICY + ": " + SANDBOX + "\r\n" + TYPE_OPTIONS + ": " + NO_SNIFF);
+        }
+    }
+
     /** Whether a media type, or null, means one JSON object on each line. */
     public static boolean isLines(String mediaType) {
         if (mediaType == null) {

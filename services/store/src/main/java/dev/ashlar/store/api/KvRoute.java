@@ -30,7 +30,7 @@ import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.routing.Feed;
 
 /**
- * {@code /v1/kv/{key}}: the hot path. Only the access filter and the admission run before it.
+ * {@code /v1/kv/{key}}: every request for a key that {@link PlainRequests} has not answered. Only the access filter and the admission run before it.
  *
  * <ol>
  *   <li>Key: what follows {@code /v1/kv/} in the request line as it came; the normalized path would fold {@code //} and
@@ -42,7 +42,7 @@ import dev.ashlar.store.routing.Feed;
 @Singleton
 public class KvRoute {
     private static final Logger LOG = Logger.getLogger(KvRoute.class);
-    private static final String PREFIX = "/v1/kv/";
+    static final String PREFIX = "/v1/kv/";
     private static final Set<String> PUT_PARAMETERS = Set.of("ttl");
 
     private final Vertx vertx;
@@ -181,7 +181,8 @@ public class KvRoute {
         writes.write(exchange, command, null);
     }
 
-    private static String key(String path) {
+    /** The key in a path. Throws an {@link ApiException} when it is not valid. */
+    static String key(String path) {
         // Each byte of a key takes at most three characters here.
         if (path.length() - PREFIX.length() > 3 * Limits.KEY_BYTES_MAX) {
             throw new ApiException(ErrorCode.KEY_TOO_LONG, "the key has more than " + Limits.KEY_BYTES_MAX + " bytes");

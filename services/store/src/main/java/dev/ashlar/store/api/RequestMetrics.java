@@ -131,19 +131,18 @@ public class RequestMetrics {
         // Whoever waits for a change or a lock is not answered slowly.
         boolean waits =
                 kind == Kind.LOCK || (request.query() != null && request.query().contains("wait="));
-        routing.addHeadersEndHandler(head -> {
-            long nanos = System.nanoTime() - startNanos;
-            answered(kind, request.response().getStatusCode(), nanos);
-            if (kind != Kind.OTHER && kind != Kind.WATCH && !waits) {
-                recent.add(
-                        kind == Kind.GET || kind == Kind.SCAN,
-                        request.response().getStatusCode() >= 500,
-                        nanos);
-            }
-        });
+        routing.addHeadersEndHandler(head -> answered(
+                kind,
+                request.response().getStatusCode(),
+                System.nanoTime() - startNanos,
+                kind != Kind.OTHER && kind != Kind.WATCH && !waits));
     }
 
-    private void answered(Kind kind, int status, long nanos) {
+    /** @param isShort whether the request is meant to end soon, so that its time tells how the store is */
+    void answered(Kind kind, int status, long nanos, boolean isShort) {
+        if (isShort) {
+            recent.add(kind == Kind.GET || kind == Kind.SCAN, status >= 500, nanos);
+        }
         requests.get(kind).get(Outcome.of(status)).increment();
         latencies.get(kind).record(nanos, java.util.concurrent.TimeUnit.NANOSECONDS);
     }

@@ -33,6 +33,8 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 public class Writes {
+    static final String LEADERSHIP_LOST = "the leader lost its leadership during the write";
+
     private final Replicas replicas;
     private final LeaderForwarder toLeader;
     private final Membership membership;
@@ -106,7 +108,7 @@ public class Writes {
                         5_000));
             case UNKNOWN -> {
                 if (exchange.isForwarded() || !exchange.repeats(() -> write(exchange, command, body))) {
-                    exchange.fail(exchange.unknownOutcome("the leader lost its leadership during the write"));
+                    exchange.fail(exchange.unknownOutcome(LEADERSHIP_LOST));
                 }
             }
         }
