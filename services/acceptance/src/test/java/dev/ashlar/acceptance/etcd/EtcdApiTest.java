@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.placement.Members;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -57,6 +59,39 @@ class EtcdApiTest {
             leader.start();
             etcd.cluster().awaitReady(leader);
             assertThat(etcd.get(leader, "key")).isEqualTo("after the kill");
+        }
+    }
+
+    @Test
+    void aKeyspaceIsRebuiltOnALostDisk() {
+        try (EtcdCluster etcd = EtcdCluster.start("etcd-lost-disk").finalized()) {
+            HostClient team = new HostClient("team");
+            ServerProcess leader = etcd.cluster().leaderOf("any");
+            ServerProcess lost = etcd.cluster().stores().stream()
+                    .filter(store -> store != leader)
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "create", "team")
+                            .exit())
+                    .isZero();
+            team.call(leader, "lease/grant", "{\"ID\":1,\"TTL\":1000}");
+            team.call(leader, "kv/put", "{\"key\":\"YQ==\",\"value\":\"MQ==\"}");
+            team.call(leader, "kv/put", "{\"key\":\"YQ==\",\"value\":\"Mg==\",\"lease\":1}");
+
+            lost.kill();
+            etcd.cluster().loseDisk(lost);
+            lost.start();
+            etcd.cluster().await("the new disk", () -> Members.onPresentDisks(etcd.cluster()));
+            etcd.cluster().awaitFullyReplicated();
+            etcd.lead(lost);
+
+            assertThat(team.call(lost, "kv/range", "{\"key\":\"YQ==\",\"revision\":2}")
+                            .at("/kvs/0/value")
+                            .asText())
+                    .isEqualTo("MQ==");
+            assertThat(team.call(lost, "lease/timetolive", "{\"ID\":1,\"keys\":true}")
+                            .path("keys"))
+                    .hasToString("[\"YQ==\"]");
         }
     }
 

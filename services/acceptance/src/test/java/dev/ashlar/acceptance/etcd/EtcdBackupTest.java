@@ -118,6 +118,11 @@ class EtcdBackupTest {
             assertThat(TEAM.call(store, "kv/range", key + "}").path("kvs")).isEqualTo(saved);
             assertThat(etcd.get(store, "key")).isEqualTo("of default");
 
+            file = snapshot(TEAM, store);
+            assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "delete", "team")
+                            .exit())
+                    .isZero();
+            assertThat(AshlarCli.run(etcd.cluster(), "restore", file).exit()).isZero();
             long reached = revision(TEAM.call(store, "kv/put", key + "}"));
             assertThat(AshlarCli.run(etcd.cluster(), "restore", file).output()).contains("has other data");
             assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "delete", "team")

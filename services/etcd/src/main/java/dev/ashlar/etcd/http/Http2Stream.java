@@ -163,7 +163,8 @@ public final class Http2Stream implements Exchange {
             return;
         }
         if (part.length > SHORT_BYTES && outbox.queuedBytes() > Http2Connection.UNREAD_BYTES_MAX) {
-            reset(Http2Error.ENHANCE_YOUR_CALM);
+            // With this code the call does not look refused, and etcd's client begins a watch again.
+            reset(Http2Error.INTERNAL_ERROR);
             return;
         }
         int sent = 0;

@@ -14,13 +14,15 @@ import io.vertx.core.net.HostAndPort;
  * @param url base URL that the client has used, such as {@code http://store:2379}
  */
 public record Origin(String address, Optional<SSLSession> session, String host, String url) {
-    /** @param authority as the request has it; empty when it has none. One that is not valid counts as a host name */
+    static final String INVALID_HOST = "invalid_host";
+
+    /** @param authority as the request has it; empty when it has none. One that is not valid gets a host name that nobody has */
     static Origin of(String address, Optional<SSLSession> session, String authority) {
         HostAndPort parsed = HostAndPort.parseAuthority(authority, -1);
         return new Origin(
                 address,
                 session,
-                parsed == null ? authority : parsed.host(),
+                parsed != null ? parsed.host() : authority.isEmpty() ? "" : INVALID_HOST,
                 (session.isPresent() ? "https://" : "http://") + authority);
     }
 }

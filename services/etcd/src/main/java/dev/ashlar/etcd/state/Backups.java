@@ -167,8 +167,9 @@ final class Backups {
     private KeyspaceCounters.Builder after(long savedRevision, long nowMs) {
         // A keyspace that can be deleted may get the same backup twice, and no keyspace takes a revision each
         // microsecond.
-        long microseconds = rows.keyspace() == Keyspaces.DEFAULT ? 0 : nowMs * 1_000;
-        long revision = Math.max(microseconds, BackupReader.revisionAfter(savedRevision));
+        long revision = rows.keyspace() == Keyspaces.DEFAULT
+                ? BackupReader.revisionAfter(savedRevision)
+                : Math.max(savedRevision + 1, nowMs * 1_000);
         return KeyspaceCounters.newBuilder().setRevision(revision).setCompacted(revision);
     }
 }

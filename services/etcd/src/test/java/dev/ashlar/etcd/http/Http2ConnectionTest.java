@@ -51,11 +51,11 @@ class Http2ConnectionTest {
         client.open(1);
         client.headers(3, FrameClient.request().authority("other"), true).send();
         client.open(5);
-        client.headers(7, FrameClient.request().authority("user@team"), true).send();
+        client.headers(7, FrameClient.request().authority("team:99999"), true).send();
 
         assertThat(client.streams)
                 .extracting(stream -> stream.origin().host())
-                .containsExactly("team", "other", "team", "user@team");
+                .containsExactly("team", "other", "team", Origin.INVALID_HOST);
     }
 
     @Test
@@ -216,7 +216,7 @@ class Http2ConnectionTest {
         streams.get(2).write(bytes(100));
 
         assertThat(client.headers(7, FrameClient.request(), true).send().received())
-                .containsExactly("3 reset ENHANCE_YOUR_CALM", "7 reset REFUSED_STREAM");
+                .containsExactly("3 reset INTERNAL_ERROR", "7 reset REFUSED_STREAM");
     }
 
     @Test
