@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.InstallSnapshotRequest;
@@ -59,12 +60,17 @@ final class SnapshotFetcher {
 
     private static final long PAUSE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /**
+     * Counter for the names of directories. It belongs to the process, since a deletion in the background may outlast its
+     * replica. A replica that is started again must not receive files in the directory that is being deleted.
+     */
+    private static final AtomicLong DIRECTORIES = new AtomicLong();
+
     private final Engine engine;
     private final PeerTransport transport;
     private final Path directory;
     private boolean fetching;
     private boolean discarded;
-    private int attempt;
     /** Index of the newest offer. */
     private long offeredIndex;
     /** Disk space that the last snapshot needed and did not find; 0 when it fitted. */
@@ -213,7 +219,8 @@ final class SnapshotFetcher {
         if (last.isPresent()) {
             return last.get();
         }
-        return new SnapshotDirectory(Files.createDirectories(directory.resolve(Integer.toString(++attempt))));
+        return new SnapshotDirectory(
+                Files.createDirectories(directory.resolve(Long.toString(DIRECTORIES.incrementAndGet()))));
     }
 
     /** Any thread. Ignores files that vanish meanwhile. */
