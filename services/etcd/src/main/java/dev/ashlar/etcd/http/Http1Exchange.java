@@ -10,16 +10,25 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.ConnectionBase;
 
 /** A request of HTTP/1.1. */
-final class Http1Exchange implements Exchange {
+final class Http1Exchange implements Exchange, HeldBytes.Holder {
+    /** What an unread answer costs beside its body, so that masses of short ones count, too. */
+    private static final int ANSWER_OVERHEAD_BYTES = 1 << 10;
+
     private final HttpServerRequest request;
     private final HttpServerResponse response;
+    private final LoopMemory memory;
     private final Promise<Void> gone = Promise.promise();
 
-    Http1Exchange(HttpServerRequest request) {
+    Http1Exchange(HttpServerRequest request, LoopMemory memory) {
+        this.memory = memory;
         this.request = request;
-        this.response = request.response().closeHandler(closed -> gone.tryComplete());
+        this.response = request.response().closeHandler(closed -> {
+            memory.requests().holds(this, 0);
+            gone.tryComplete();
+        });
     }
 
     @Override
@@ -62,12 +71,18 @@ final class Http1Exchange implements Exchange {
             if (body.length() + chunk.length() > bytesMax) {
                 request.handler(rest -> {}).endHandler(end -> {});
                 response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+                memory.requests().holds(this, 0);
                 tooLong.run();
             } else {
                 body.appendBuffer(chunk);
+                memory.requests().holds(this, body.length());
             }
         });
-        request.endHandler(end -> whole.accept(body.getBytes())).resume();
+        request.endHandler(end -> {
+                    memory.requests().holds(this, 0);
+                    whole.accept(body.getBytes());
+                })
+                .resume();
     }
 
     private boolean isOver() {
@@ -77,9 +92,11 @@ final class Http1Exchange implements Exchange {
     @Override
     public void answer(int status, String contentType, byte[] body) {
         if (!isOver()) {
+            memory.answers().holds(this, body.length + ANSWER_OVERHEAD_BYTES);
             response.setStatusCode(status)
                     .putHeader(HttpHeaders.CONTENT_TYPE, contentType)
-                    .end(Buffer.buffer(body));
+                    .end(Buffer.buffer(body))
+                    .onComplete(sent -> memory.answers().holds(this, 0));
             // A body that nobody has read would stand before the next request.
             if (!request.isEnded()) {
                 request.resume();
@@ -106,6 +123,22 @@ final class Http1Exchange implements Exchange {
         if (!isOver()) {
             response.end();
         }
+    }
+
+    @Override
+    public void dropRequest() {
+        abort();
+    }
+
+    @Override
+    public void dropAnswer() {
+        abort();
+    }
+
+    /** Closes the socket. Vert.x's own way to close would first wait for the client to read. */
+    private void abort() {
+        var unused =
+                ((ConnectionBase) request.connection()).channelHandlerContext().close();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.ashlar.etcd.http;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -30,7 +31,7 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  * A connection of HTTP/2, behind its preface. Netty's reader parses and checks the frames.
  *
  * <ol>
- *   <li>The client gets new credit for what it has sent at once. {@link PartialBodies} limits the memory of requests.
+ *   <li>The client gets new credit for what it has sent at once. {@link LoopMemory} limits the memory of requests.
  *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
  *   <li>Nothing is read from a client that does not read. A client with too many streams, or with too many unread answers, is
  *       refused further streams.
@@ -46,12 +47,15 @@ final class Http2Connection extends ByteToMessageDecoder {
 
     static final int HEADERS_BYTES_MAX = 16 << 10;
     static final long UNREAD_BYTES_MAX = 64 << 20;
+    /** Time for which a drained connection stays open after its last answer, unless the client closes it. */
+    static final long LINGER_MS = 1_000;
+
     /** Time in which a client may cancel {@link #STREAMS_MAX} streams. */
     private static final long RESETS_NANOS = 30_000_000_000L;
 
     private final Executor inContext;
     private final Function<String, Origin> origins;
-    private final PartialBodies bodies;
+    private final LoopMemory memory;
     private final Consumer<Exchange> handler;
     private final DefaultHttp2FrameReader reader =
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
@@ -80,10 +84,10 @@ final class Http2Connection extends ByteToMessageDecoder {
      * @param origins takes the authority of a request
      */
     Http2Connection(
-            Executor inContext, Function<String, Origin> origins, PartialBodies bodies, Consumer<Exchange> handler) {
+            Executor inContext, Function<String, Origin> origins, LoopMemory memory, Consumer<Exchange> handler) {
         this.inContext = inContext;
         this.origins = origins;
-        this.bodies = bodies;
+        this.memory = memory;
         this.handler = handler;
     }
 
@@ -107,8 +111,13 @@ final class Http2Connection extends ByteToMessageDecoder {
         return outbox;
     }
 
-    void holds(Http2Stream stream, int bytes) {
-        bodies.holds(stream, bytes);
+    LoopMemory memory() {
+        return memory;
+    }
+
+    /** Runs a task after the present one, in the Vert.x context of the connection. */
+    void later(Runnable task) {
+        context.executor().execute(() -> inContext.execute(task));
     }
 
     @Override
@@ -168,7 +177,7 @@ final class Http2Connection extends ByteToMessageDecoder {
         context.channel().config().setAutoRead(isWritable);
         if (isWritable) {
             // This call may come from within a write.
-            context.executor().execute(() -> inContext.execute(outbox::proceed));
+            later(outbox::proceed);
         }
     }
 
@@ -183,17 +192,21 @@ final class Http2Connection extends ByteToMessageDecoder {
         }
     }
 
-    void closed(int id, Http2Stream stream) {
+    void closed(int id) {
         streams.remove(id);
-        bodies.holds(stream, 0);
         closeWhenDrained();
     }
 
     private void closeWhenDrained() {
         if (isDraining && streams.isEmpty()) {
             frames.flush();
-            var unused = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> context.close());
+            var unused = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> linger());
         }
+    }
+
+    /** Closes a little later. A socket that is closed answers the client's next frame with a reset, and drops what it still had. */
+    private void linger() {
+        var unused = context.executor().schedule(() -> context.close(), LINGER_MS, TimeUnit.MILLISECONDS);
     }
 
     private void fail(Http2Error error) {

@@ -12,7 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
-public final class Http2Stream implements Exchange {
+public final class Http2Stream implements Exchange, HeldBytes.Holder {
     /** Unsent bytes from which the client has too much to read: of this stream, or of its whole connection. */
     private static final int FULL_BYTES = 64 << 10;
 
@@ -129,7 +129,7 @@ public final class Http2Stream implements Exchange {
 
     private void deliver() {
         reader.accept(inbox);
-        connection.holds(this, inbox.capacity());
+        connection.memory().requests().holds(this, inbox.capacity());
     }
 
     // ---- The answer
@@ -195,6 +195,7 @@ public final class Http2Stream implements Exchange {
     private void queued(long difference) {
         unsentBytes += difference;
         outbox.queued(difference);
+        connection.memory().answers().holds(this, unsentBytes > SHORT_BYTES ? unsentBytes : 0);
     }
 
     private void awaitRoom() {
@@ -272,6 +273,21 @@ public final class Http2Stream implements Exchange {
 
     // ---- The end
 
+    @Override
+    public void dropRequest() {
+        reset(Http2Error.ENHANCE_YOUR_CALM);
+    }
+
+    @Override
+    public void dropAnswer() {
+        // The caller writes to another stream, and may be going through the watches of which this is one.
+        connection.later(() -> {
+            if (!isClosed) {
+                reset(Http2Error.INTERNAL_ERROR);
+            }
+        });
+    }
+
     /** Ends the stream at once, and tells the client. */
     void reset(Http2Error error) {
         frames.reset(id, error);
@@ -287,7 +303,8 @@ public final class Http2Stream implements Exchange {
             unsent.clear();
             queued(-unsentBytes);
             outbox.forget(this);
-            connection.closed(id, this);
+            connection.memory().requests().holds(this, 0);
+            connection.closed(id);
             gone.complete();
         }
     }

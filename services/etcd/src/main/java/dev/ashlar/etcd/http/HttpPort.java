@@ -34,28 +34,31 @@ public final class HttpPort {
 
     private final HttpServerOptions options;
     private final Consumer<Exchange> handler;
-    private final PartialBodies bodies = new PartialBodies();
+    private final LoopMemory memory;
     private final Set<Http2Connection> connections = new HashSet<>();
     private boolean isDraining;
 
-    public HttpPort(HttpServerOptions options, Consumer<Exchange> handler) {
+    /** @param heapBytes this event loop's share of the heap, which limits what slow clients may hold */
+    public HttpPort(HttpServerOptions options, long heapBytes, Consumer<Exchange> handler) {
+        this.memory = LoopMemory.within(heapBytes);
         this.options = new HttpServerOptions(options)
                 .setHttp2ClearTextEnabled(false)
+                .setHandle100ContinueAutomatically(true)
                 .setUseAlpn(false)
                 .setSslEngineOptions(new BothProtocols());
         this.handler = handler;
     }
 
-    /** Begins to listen. Returns the number of the port. */
-    public Future<Integer> open(Vertx vertx) {
+    /** Begins to listen. */
+    public Future<Void> open(Vertx vertx) {
         return vertx.createHttpServer(options)
                 .connectionHandler(connection -> {
                     ConnectionBase base = (ConnectionBase) connection;
                     base.channel().pipeline().addBefore(DECODER, null, new Preface(base));
                 })
-                .requestHandler(request -> handler.accept(new Http1Exchange(request)))
+                .requestHandler(request -> handler.accept(new Http1Exchange(request, memory)))
                 .listen()
-                .map(server -> server.actualPort());
+                .mapEmpty();
     }
 
     /** Sends the clients of HTTP/2 elsewhere: their connections end with their last answer. The others end with the port. */
@@ -90,7 +93,7 @@ public final class HttpPort {
             Http2Connection connection = new Http2Connection(
                     base.getContext()::dispatch,
                     authority -> Origin.of(address, Optional.ofNullable(base.sslSession()), authority),
-                    bodies,
+                    memory,
                     handler);
             if (pipeline.get(IDLE) != null) {
                 pipeline.remove(IDLE);

@@ -16,8 +16,13 @@ import io.vertx.core.net.HostAndPort;
 public record Origin(String address, Optional<SSLSession> session, String host, String url) {
     static final String INVALID_HOST = "invalid_host";
 
-    /** @param authority as the request has it; empty when it has none. One that is not valid gets a host name that nobody has */
-    static Origin of(String address, Optional<SSLSession> session, String authority) {
+    /**
+     * @param named the authority as the request has it; empty when it has none. Of a list the first one counts: clients on gRPC's
+     *     C core name all their addresses. One that is not valid gets a host name that nobody has
+     */
+    static Origin of(String address, Optional<SSLSession> session, String named) {
+        int comma = named.indexOf(',');
+        String authority = comma > 0 ? named.substring(0, comma) : named;
         HostAndPort parsed = HostAndPort.parseAuthority(authority, -1);
         return new Origin(
                 address,

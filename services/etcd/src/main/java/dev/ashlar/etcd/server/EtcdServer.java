@@ -43,7 +43,7 @@ public final class EtcdServer {
         loadMessages();
         EtcdServer server = new EtcdServer(vertx);
         return vertx.deployVerticle(
-                        () -> server.new Loop(options, backends, progressEveryMs),
+                        () -> server.new Loop(options, eventLoops, backends, progressEveryMs),
                         new DeploymentOptions().setInstances(eventLoops))
                 .map(id -> {
                     server.deployment = id;
@@ -78,8 +78,8 @@ public final class EtcdServer {
         /** What serves each keyspace that has clients. */
         private final Map<Backend, Service> services = new HashMap<>();
 
-        Loop(HttpServerOptions options, Backends backends, long progressEveryMs) {
-            this.port = new HttpPort(options, this::handle);
+        Loop(HttpServerOptions options, int eventLoops, Backends backends, long progressEveryMs) {
+            this.port = new HttpPort(options, Runtime.getRuntime().maxMemory() / eventLoops, this::handle);
             this.backends = backends;
             this.progressEveryMs = progressEveryMs;
         }
@@ -92,7 +92,7 @@ public final class EtcdServer {
             });
             vertx.setPeriodic(progressEveryMs, timer -> services.values().forEach(Service::notifyProgress));
             loops.add(this);
-            port.open(vertx).<Void>mapEmpty().onComplete(started);
+            port.open(vertx).onComplete(started);
         }
 
         private void handle(Exchange request) {

@@ -167,9 +167,11 @@ final class Backups {
     private KeyspaceCounters.Builder after(long savedRevision, long nowMs) {
         // A keyspace that can be deleted may get the same backup twice, and no keyspace takes a revision each
         // microsecond.
-        long revision = rows.keyspace() == Keyspaces.DEFAULT
+        // The time of a shard lags after an outage, so it may be below a revision that another cluster gave out.
+        long nowMicros = nowMs * 1_000;
+        long revision = rows.keyspace() == Keyspaces.DEFAULT || nowMicros <= savedRevision
                 ? BackupReader.revisionAfter(savedRevision)
-                : Math.max(savedRevision + 1, nowMs * 1_000);
+                : nowMicros;
         return KeyspaceCounters.newBuilder().setRevision(revision).setCompacted(revision);
     }
 }

@@ -34,11 +34,11 @@ final class FrameClient {
     private final DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter();
     private final DefaultHttp2FrameReader reader = new DefaultHttp2FrameReader();
 
-    FrameClient(PartialBodies bodies) {
+    FrameClient(LoopMemory memory) {
         connection = new Http2Connection(
                 Runnable::run,
                 authority -> Origin.of("127.0.0.1", Optional.empty(), authority),
-                bodies,
+                memory,
                 stream -> streams.add((Http2Stream) stream));
         server = new EmbeddedChannel(connection);
         received();

@@ -3,6 +3,7 @@ package dev.ashlar.etcd.http;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.netty.buffer.Unpooled;
@@ -12,11 +13,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class Http2ConnectionTest {
+    private static final int HEAP_BYTES = 288 << 20;
     private static final int FIRST_WINDOW = 65_535;
     private static final HeaderBlock TRAILERS = HeaderBlock.of("status", "done");
 
-    private final PartialBodies bodies = new PartialBodies();
-    private final FrameClient client = new FrameClient(bodies);
+    private final LoopMemory memory = LoopMemory.within(HEAP_BYTES);
+    private final FrameClient client = new FrameClient(memory);
     private final Random random = new Random(1);
 
     private byte[] bytes(int length) {
@@ -52,10 +54,12 @@ class Http2ConnectionTest {
         client.headers(3, FrameClient.request().authority("other"), true).send();
         client.open(5);
         client.headers(7, FrameClient.request().authority("team:99999"), true).send();
+        client.headers(9, FrameClient.request().authority("10.0.0.1:2379,10.0.0.2:2379"), true)
+                .send();
 
         assertThat(client.streams)
                 .extracting(stream -> stream.origin().host())
-                .containsExactly("team", "other", "team", Origin.INVALID_HOST);
+                .containsExactly("team", "other", "team", Origin.INVALID_HOST, "10.0.0.1");
     }
 
     @Test
@@ -181,7 +185,8 @@ class Http2ConnectionTest {
     }
 
     @Test
-    void aDrainedConnectionEndsWithItsLastAnswer() {
+    void aDrainedConnectionEndsAfterItsLastAnswer() {
+        client.server.freezeTime();
         Http2Stream stream = client.open(1);
 
         client.connection.drain();
@@ -193,6 +198,11 @@ class Http2ConnectionTest {
         assertThat(client.server.isOpen()).isTrue();
         stream.end(TRAILERS);
         assertThat(client.received()).containsExactly("1 status=done end");
+        assertThat(client.server.isOpen())
+                .as("while the client may still be reading")
+                .isTrue();
+        client.server.advanceTimeBy(Http2Connection.LINGER_MS, TimeUnit.MILLISECONDS);
+        client.server.runPendingTasks();
         assertThat(client.server.isOpen()).isFalse();
     }
 
@@ -234,13 +244,13 @@ class Http2ConnectionTest {
 
     @Test
     void theOldestIncompleteMessagesOfAnyConnectionMakeRoom() {
-        FrameClient other = new FrameClient(bodies);
+        FrameClient other = new FrameClient(memory);
         other.headers(1, FrameClient.request(), false)
                 .data(1, bytes(1), 0, false)
                 .send();
         byte[] part = new byte[1 << 20];
 
-        for (int id = 1; id <= 2 * PartialBodies.BYTES_MAX / part.length; id += 2) {
+        for (int id = 1; id <= 2 * (HEAP_BYTES / 6) / part.length; id += 2) {
             client.headers(id, FrameClient.request(), false)
                     .data(id, part, 0, false)
                     .send();
@@ -248,6 +258,23 @@ class Http2ConnectionTest {
 
         assertThat(other.received()).containsExactly("1 reset ENHANCE_YOUR_CALM");
         assertThat(client.streams.getLast().gone().isComplete()).isFalse();
+    }
+
+    @Test
+    void theOldestUnreadAnswersOfAnyConnectionMakeRoom() {
+        FrameClient other = new FrameClient(memory);
+        byte[] answer = new byte[HEAP_BYTES / 5];
+        other.open(1).write(answer);
+        other.open(3).write(bytes(100));
+        other.received();
+
+        client.open(1).write(answer);
+
+        assertThat(other.received()).containsExactly("1 reset INTERNAL_ERROR");
+        assertThat(other.connection.outbox().queuedBytes())
+                .as("the short answer")
+                .isEqualTo(100);
+        assertThat(client.streams.getFirst().gone().isComplete()).isFalse();
     }
 
     @Test
@@ -268,7 +295,7 @@ class Http2ConnectionTest {
     void aBreachOfTheProtocolCostsTheConnection() {
         assertThat(client.data(9, bytes(1), 0, true).send().received())
                 .containsExactly("go away after 0 PROTOCOL_ERROR");
-        assertThat(new FrameClient(bodies).window(0, Integer.MAX_VALUE).send().received())
+        assertThat(new FrameClient(memory).window(0, Integer.MAX_VALUE).send().received())
                 .containsExactly("go away after 0 FLOW_CONTROL_ERROR");
     }
 
@@ -276,7 +303,7 @@ class Http2ConnectionTest {
     @Test
     void damagedFramesGetValidAnswers() {
         for (int round = 0; round < 2_000; round++) {
-            FrameClient damaged = new FrameClient(bodies);
+            FrameClient damaged = new FrameClient(memory);
             byte[] wire = damaged.streamWindows(100)
                     .headers(1, FrameClient.request(), false)
                     .data(1, bytes(20), 3, false)

@@ -141,6 +141,23 @@ class BackupsTest {
     }
 
     @Test
+    void aNamedKeyspaceLeavesAGapAlsoWhenTheTimeOfItsShardLags() throws IOException {
+        fill();
+        Keyspace first = Keyspace.open(MemoryTable.empty(), 1);
+        for (List<SavedRow> part : parts(saved)) {
+            restore(first, part, 50_000);
+        }
+        Keyspace lagging = Keyspace.open(MemoryTable.empty(), 1);
+
+        for (List<SavedRow> part : parts(first)) {
+            restore(lagging, part, 40_000);
+        }
+
+        assertThat(first.revision()).isEqualTo(50_000_000);
+        assertThat(lagging.revision()).isEqualTo(1_000_000_000_000L);
+    }
+
+    @Test
     void largeKeyspacesComeInParts() throws IOException {
         for (int i = 0; i < 2_500; i++) {
             apply(saved, KeyspaceCommand.newBuilder().setPut(put("k" + i, "x".repeat(i < 10 ? 200_000 : 1), 0)), 1);
