@@ -6,6 +6,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -54,6 +55,15 @@ final class ClusterQuestions {
 
     boolean isReady(ServerProcess process) {
         return get(process.ports().readyUrl()).isPresent();
+    }
+
+    /** The value of a metric, whose name is given with its labels; 0 when the process does not answer. */
+    long metric(ServerProcess process, String name) {
+        return get("http://127.0.0.1:" + process.ports().management() + "/q/metrics").stream()
+                .flatMap(page -> new String(page, StandardCharsets.UTF_8).lines())
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .sum();
     }
 
     private Optional<byte[]> get(String url) {

@@ -165,6 +165,11 @@ public final class LocalCluster implements AutoCloseable {
         return questions.isReady(process);
     }
 
+    /** The sum of a metric, whose name is given with its labels, over some processes. */
+    public long metric(List<ServerProcess> of, String name) {
+        return of.stream().mapToLong(process -> questions.metric(process, name)).sum();
+    }
+
     /** Waits until a restarted process has caught up and reports that it is ready. */
     public void awaitReady(ServerProcess process) {
         await(process.name() + " to be ready", () -> isReady(process));

@@ -62,13 +62,7 @@ class PlainRequestsTest {
     }
 
     private long plain(ServerProcess store) {
-        URI metrics = URI.create("http://127.0.0.1:" + store.ports().management() + "/q/metrics");
-        return send(HttpRequest.newBuilder(metrics))
-                .body()
-                .lines()
-                .filter(line -> line.startsWith("ashlar_plain_requests_total "))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
-                .sum();
+        return cluster.metric(List.of(store), "ashlar_plain_requests_total");
     }
 
     @Test

@@ -49,6 +49,7 @@ class ClientThroughLeaderKillTest {
     private static final String COUNTER = "{counter}value";
     private static final String LOCK = "{counter}lock";
     private static final String GUARDED = "{counter}guarded";
+    private static final String BATCHES = "ashlar_requests_total{kind=\"batch\",outcome=\"ok\"}";
     private static final int KEYS = 24;
     /** So many that their puts share requests. */
     private static final int WRITERS = 32;
@@ -90,6 +91,7 @@ class ClientThroughLeaderKillTest {
                 }
                 loads.add(threads.submit(this::transfer));
                 awaitMore(cluster, "before the kill");
+                cluster.await("gathered puts", () -> cluster.metric(cluster.stores(), BATCHES) > 0);
                 cluster.leaderOf(COUNTER).kill();
                 awaitMore(cluster, "after the kill");
                 assertThat(lock.renew()).isTrue();

@@ -103,6 +103,9 @@ final class KillLoop {
             }
             changes.ifPresent(MemberChanges::settle);
             allCoordinatorsDie(probes);
+            cluster.await(
+                    "requests of the load that pass by the router",
+                    () -> cluster.metric(cluster.runningStores(), "ashlar_plain_requests_total") > 0);
             everythingDies(probes);
         }
         cluster.awaitLeaders();

@@ -10,6 +10,7 @@ import dev.ashlar.acceptance.cluster.Settings;
 @Tag("campaign")
 class KillLoopTest {
     private static final int ROUNDS = Integer.getInteger("ashlar.acceptance.rounds", 6);
+    private static final Settings LARGER_MACHINES = (name, environment) -> environment.put("ASHLAR_EVENT_LOOPS", "3");
 
     @Test
     void losesNothingWhenProcessesDieUnderLoad() {
@@ -23,8 +24,13 @@ class KillLoopTest {
      */
     @Test
     void everyShardElectsALeaderAmongRestartedSurvivors() {
-        Settings larger = (name, environment) -> environment.put("ASHLAR_EVENT_LOOPS", "3");
-        KillLoop.run("kill-loop-24", ClusterSize.MANY_SHARDS, ROUNDS / 2, true, larger);
+        KillLoop.run("kill-loop-24", ClusterSize.MANY_SHARDS, ROUNDS / 2, true, LARGER_MACHINES);
+    }
+
+    /** One shard, the default: every store answers its reads, on several event loops. */
+    @Test
+    void losesNothingWithOneShard() {
+        KillLoop.run("kill-loop-1", new ClusterSize(3, 3, 1), ROUNDS, false, LARGER_MACHINES);
     }
 
     /** With a fourth store, so that each store can leave. Three rounds contain one change of each kind. */
