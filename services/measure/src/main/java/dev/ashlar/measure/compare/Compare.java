@@ -36,7 +36,8 @@ import dev.ashlar.measure.report.MarkedPage;
  *   <li>All clusters are started and stay up; only one is under load at a time. Starting and stopping them between
  *       measurements would be no fairer: a Java server would be measured cold each time, and etcd would pay for opening
  *       its files. What the idle ones use meanwhile is measured and printed.
- *   <li>Every key is written once to each, then each gets the workloads for the burn-in time (a JVM compiles in it).
+ *   <li>Every key is written once to each, then each gets the workloads for the burn-in time, with every number of
+ *       clients: a JVM compiles again when the size of the batches changes.
  *   <li>Rounds: for each workload and number of clients every target in turn; every second round in the opposite order,
  *       so that whatever drifts (disk, neighbours) meets both sides alike. Each measurement has its own warm-up.
  *   <li>Rounds are added up; raw lines are kept.
@@ -115,8 +116,10 @@ public final class Compare implements Callable<Integer> {
             generator.fill(contestant.target(), 32, List.of());
             if (burnInSeconds > 0) {
                 for (Workload workload : workloads) {
-                    int seconds = Math.ceilDiv(burnInSeconds, workloads.size());
-                    generator.run(contestant.target(), spec(workload, 32, 0, seconds), List.of());
+                    for (int n : clients) {
+                        int seconds = Math.ceilDiv(burnInSeconds, workloads.size() * clients.size());
+                        generator.run(contestant.target(), spec(workload, n, 0, seconds), List.of());
+                    }
                 }
             }
         }
