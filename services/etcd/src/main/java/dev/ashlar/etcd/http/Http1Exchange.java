@@ -4,6 +4,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -13,20 +15,23 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
 
 /** A request of HTTP/1.1. */
-final class Http1Exchange implements Exchange, HeldBytes.Holder {
+final class Http1Exchange implements Exchange {
     /** What an unread answer costs beside its body, so that masses of short ones count, too. */
     private static final int ANSWER_OVERHEAD_BYTES = 1 << 10;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
-    private final LoopMemory memory;
+    private final HeldBytes.Claim heldRequest;
+    private final HeldBytes.Claim heldAnswer;
     private final Promise<Void> gone = Promise.promise();
 
-    Http1Exchange(HttpServerRequest request, LoopMemory memory) {
-        this.memory = memory;
+    Http1Exchange(HttpServerRequest request, PortMemory memory) {
+        Channel channel = ((ConnectionBase) request.connection()).channel();
+        this.heldRequest = memory.requests().claim(channel.eventLoop(), () -> abort(channel));
+        this.heldAnswer = memory.answers().claim(channel.eventLoop(), () -> abort(channel));
         this.request = request;
         this.response = request.response().closeHandler(closed -> {
-            memory.requests().holds(this, 0);
+            heldRequest.set(0);
             gone.tryComplete();
         });
     }
@@ -71,15 +76,15 @@ final class Http1Exchange implements Exchange, HeldBytes.Holder {
             if (body.length() + chunk.length() > bytesMax) {
                 request.handler(rest -> {}).endHandler(end -> {});
                 response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-                memory.requests().holds(this, 0);
+                heldRequest.set(0);
                 tooLong.run();
             } else {
                 body.appendBuffer(chunk);
-                memory.requests().holds(this, body.length());
+                heldRequest.set(body.length());
             }
         });
         request.endHandler(end -> {
-                    memory.requests().holds(this, 0);
+                    heldRequest.set(0);
                     whole.accept(body.getBytes());
                 })
                 .resume();
@@ -92,11 +97,10 @@ final class Http1Exchange implements Exchange, HeldBytes.Holder {
     @Override
     public void answer(int status, String contentType, byte[] body) {
         if (!isOver()) {
-            memory.answers().holds(this, body.length + ANSWER_OVERHEAD_BYTES);
-            response.setStatusCode(status)
+            Future<Void> sent = response.setStatusCode(status)
                     .putHeader(HttpHeaders.CONTENT_TYPE, contentType)
-                    .end(Buffer.buffer(body))
-                    .onComplete(sent -> memory.answers().holds(this, 0));
+                    .end(Buffer.buffer(body));
+            holdUntil(sent, body);
             // A body that nobody has read would stand before the next request.
             if (!request.isEnded()) {
                 request.resume();
@@ -114,7 +118,7 @@ final class Http1Exchange implements Exchange, HeldBytes.Holder {
     @Override
     public void write(byte[] part) {
         if (!isOver()) {
-            response.write(Buffer.buffer(part));
+            holdUntil(response.write(Buffer.buffer(part)), part);
         }
     }
 
@@ -125,20 +129,20 @@ final class Http1Exchange implements Exchange, HeldBytes.Holder {
         }
     }
 
-    @Override
-    public void dropRequest() {
-        abort();
+    private void holdUntil(Future<Void> sent, byte[] part) {
+        if (!sent.isComplete()) {
+            int bytes = part.length + ANSWER_OVERHEAD_BYTES;
+            heldAnswer.add(bytes);
+            sent.onComplete(ended -> heldAnswer.add(-bytes));
+        }
     }
 
-    @Override
-    public void dropAnswer() {
-        abort();
-    }
-
-    /** Closes the socket. Vert.x's own way to close would first wait for the client to read. */
-    private void abort() {
-        var unused =
-                ((ConnectionBase) request.connection()).channelHandlerContext().close();
+    /** Closes the socket at once. The handlers of Vert.x and of TLS would first wait for the client to read. */
+    private static void abort(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            var unused = first.close();
+        }
     }
 
     @Override

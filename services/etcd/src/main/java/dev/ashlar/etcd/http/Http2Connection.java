@@ -31,7 +31,7 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  * A connection of HTTP/2, behind its preface. Netty's reader parses and checks the frames.
  *
  * <ol>
- *   <li>The client gets new credit for what it has sent at once. {@link LoopMemory} limits the memory of requests.
+ *   <li>The client gets new credit for what it has sent at once. {@link PortMemory} limits the memory of requests.
  *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
  *   <li>Nothing is read from a client that does not read. A client with too many streams, or with too many unread answers, is
  *       refused further streams.
@@ -55,7 +55,7 @@ final class Http2Connection extends ByteToMessageDecoder {
 
     private final Executor inContext;
     private final Function<String, Origin> origins;
-    private final LoopMemory memory;
+    private final PortMemory memory;
     private final Consumer<Exchange> handler;
     private final DefaultHttp2FrameReader reader =
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
@@ -84,7 +84,7 @@ final class Http2Connection extends ByteToMessageDecoder {
      * @param origins takes the authority of a request
      */
     Http2Connection(
-            Executor inContext, Function<String, Origin> origins, LoopMemory memory, Consumer<Exchange> handler) {
+            Executor inContext, Function<String, Origin> origins, PortMemory memory, Consumer<Exchange> handler) {
         this.inContext = inContext;
         this.origins = origins;
         this.memory = memory;
@@ -111,11 +111,11 @@ final class Http2Connection extends ByteToMessageDecoder {
         return outbox;
     }
 
-    LoopMemory memory() {
+    PortMemory memory() {
         return memory;
     }
 
-    /** Runs a task after the present one, in the Vert.x context of the connection. */
+    /** Runs a task after the present one, in the Vert.x context of the connection. Any thread. */
     void later(Runnable task) {
         context.executor().execute(() -> inContext.execute(task));
     }

@@ -12,7 +12,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
 /** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
-public final class Http2Stream implements Exchange, HeldBytes.Holder {
+public final class Http2Stream implements Exchange {
     /** Unsent bytes from which the client has too much to read: of this stream, or of its whole connection. */
     private static final int FULL_BYTES = 64 << 10;
 
@@ -27,6 +27,8 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
     private final int id;
     private final Http2Headers headers;
     private final Origin origin;
+    private final HeldBytes.Claim heldRequest;
+    private final HeldBytes.Claim heldAnswer;
     private final Inbox inbox = new Inbox();
     private final Promise<Void> gone = Promise.promise();
     private Consumer<Inbox> reader = unread -> {};
@@ -52,6 +54,9 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
         this.headers = headers;
         this.origin = origin;
         this.window = window;
+        PortMemory memory = connection.memory();
+        this.heldRequest = memory.requests().claim(connection::later, () -> reset(Http2Error.ENHANCE_YOUR_CALM));
+        this.heldAnswer = memory.answers().claim(connection::later, () -> reset(Http2Error.INTERNAL_ERROR));
     }
 
     // ---- The request
@@ -129,7 +134,7 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
 
     private void deliver() {
         reader.accept(inbox);
-        connection.memory().requests().holds(this, inbox.capacity());
+        heldRequest.set(inbox.capacity());
     }
 
     // ---- The answer
@@ -195,7 +200,9 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
     private void queued(long difference) {
         unsentBytes += difference;
         outbox.queued(difference);
-        connection.memory().answers().holds(this, unsentBytes > SHORT_BYTES ? unsentBytes : 0);
+        // A part stays in memory until its last byte has left.
+        long retained = unsent.isEmpty() ? 0 : unsentBytes + offset;
+        heldAnswer.set(retained > SHORT_BYTES ? retained : 0);
     }
 
     private void awaitRoom() {
@@ -207,12 +214,12 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
     /** Sends one frame of the unsent parts. */
     void sendFrame() {
         int length = send(unsent.element(), offset);
-        queued(-length);
         offset += length;
         if (offset == unsent.element().length) {
             unsent.remove();
             offset = 0;
         }
+        queued(-length);
         if (!unsent.isEmpty()) {
             awaitRoom();
         } else if (isEnded) {
@@ -252,6 +259,7 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
         if (!isEnded) {
             isEnded = true;
             inbox.clear();
+            heldRequest.set(0);
             if (unsent.isEmpty()) {
                 finish();
             }
@@ -273,21 +281,6 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
 
     // ---- The end
 
-    @Override
-    public void dropRequest() {
-        reset(Http2Error.ENHANCE_YOUR_CALM);
-    }
-
-    @Override
-    public void dropAnswer() {
-        // The caller writes to another stream, and may be going through the watches of which this is one.
-        connection.later(() -> {
-            if (!isClosed) {
-                reset(Http2Error.INTERNAL_ERROR);
-            }
-        });
-    }
-
     /** Ends the stream at once, and tells the client. */
     void reset(Http2Error error) {
         frames.reset(id, error);
@@ -303,7 +296,7 @@ public final class Http2Stream implements Exchange, HeldBytes.Holder {
             unsent.clear();
             queued(-unsentBytes);
             outbox.forget(this);
-            connection.memory().requests().holds(this, 0);
+            heldRequest.set(0);
             connection.closed(id);
             gone.complete();
         }

@@ -34,13 +34,12 @@ public final class HttpPort {
 
     private final HttpServerOptions options;
     private final Consumer<Exchange> handler;
-    private final LoopMemory memory;
+    private final PortMemory memory;
     private final Set<Http2Connection> connections = new HashSet<>();
     private boolean isDraining;
 
-    /** @param heapBytes this event loop's share of the heap, which limits what slow clients may hold */
-    public HttpPort(HttpServerOptions options, long heapBytes, Consumer<Exchange> handler) {
-        this.memory = LoopMemory.within(heapBytes);
+    public HttpPort(HttpServerOptions options, PortMemory memory, Consumer<Exchange> handler) {
+        this.memory = memory;
         this.options = new HttpServerOptions(options)
                 .setHttp2ClearTextEnabled(false)
                 .setHandle100ContinueAutomatically(true)

@@ -17,6 +17,7 @@ import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.HttpPort;
+import dev.ashlar.etcd.http.PortMemory;
 import dev.ashlar.etcd.state.EtcdError;
 
 /**
@@ -25,6 +26,7 @@ import dev.ashlar.etcd.state.EtcdError;
  */
 public final class EtcdServer {
     private final Vertx vertx;
+    private final PortMemory memory = new PortMemory(Runtime.getRuntime().maxMemory());
     private final List<Loop> loops = new CopyOnWriteArrayList<>();
     private String deployment = "";
 
@@ -43,7 +45,7 @@ public final class EtcdServer {
         loadMessages();
         EtcdServer server = new EtcdServer(vertx);
         return vertx.deployVerticle(
-                        () -> server.new Loop(options, eventLoops, backends, progressEveryMs),
+                        () -> server.new Loop(options, backends, progressEveryMs),
                         new DeploymentOptions().setInstances(eventLoops))
                 .map(id -> {
                     server.deployment = id;
@@ -78,8 +80,8 @@ public final class EtcdServer {
         /** What serves each keyspace that has clients. */
         private final Map<Backend, Service> services = new HashMap<>();
 
-        Loop(HttpServerOptions options, int eventLoops, Backends backends, long progressEveryMs) {
-            this.port = new HttpPort(options, Runtime.getRuntime().maxMemory() / eventLoops, this::handle);
+        Loop(HttpServerOptions options, Backends backends, long progressEveryMs) {
+            this.port = new HttpPort(options, memory, this::handle);
             this.backends = backends;
             this.progressEveryMs = progressEveryMs;
         }

@@ -29,6 +29,9 @@ import dev.ashlar.etcd.proto.SavedRow;
  * </ol>
  */
 final class Backups {
+    /** Room for the revisions that were given out after a backup, when the time of the shard lags after an outage. */
+    private static final long REVISION_GAP_MIN = 1_000_000_000L;
+
     private static final int PART_KEYS = 1_000;
     private static final long PART_BYTES = 1 << 20;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -167,11 +170,9 @@ final class Backups {
     private KeyspaceCounters.Builder after(long savedRevision, long nowMs) {
         // A keyspace that can be deleted may get the same backup twice, and no keyspace takes a revision each
         // microsecond.
-        // The time of a shard lags after an outage, so it may be below a revision that another cluster gave out.
-        long nowMicros = nowMs * 1_000;
-        long revision = rows.keyspace() == Keyspaces.DEFAULT || nowMicros <= savedRevision
+        long revision = rows.keyspace() == Keyspaces.DEFAULT
                 ? BackupReader.revisionAfter(savedRevision)
-                : nowMicros;
+                : Math.max(savedRevision + REVISION_GAP_MIN, nowMs * 1_000);
         return KeyspaceCounters.newBuilder().setRevision(revision).setCompacted(revision);
     }
 }

@@ -34,7 +34,7 @@ final class FrameClient {
     private final DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter();
     private final DefaultHttp2FrameReader reader = new DefaultHttp2FrameReader();
 
-    FrameClient(LoopMemory memory) {
+    FrameClient(PortMemory memory) {
         connection = new Http2Connection(
                 Runnable::run,
                 authority -> Origin.of("127.0.0.1", Optional.empty(), authority),

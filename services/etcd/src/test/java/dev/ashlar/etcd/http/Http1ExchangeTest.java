@@ -35,7 +35,10 @@ class Http1ExchangeTest {
         try (ServerSocket free = new ServerSocket(0)) {
             port = free.getLocalPort();
         }
-        new HttpPort(new HttpServerOptions().setHost("127.0.0.1").setPort(port), HEAP_BYTES, this::serve)
+        new HttpPort(
+                        new HttpServerOptions().setHost("127.0.0.1").setPort(port),
+                        new PortMemory(HEAP_BYTES),
+                        this::serve)
                 .open(vertx)
                 .toCompletionStage()
                 .toCompletableFuture()

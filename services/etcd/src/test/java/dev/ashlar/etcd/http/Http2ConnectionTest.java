@@ -17,7 +17,7 @@ class Http2ConnectionTest {
     private static final int FIRST_WINDOW = 65_535;
     private static final HeaderBlock TRAILERS = HeaderBlock.of("status", "done");
 
-    private final LoopMemory memory = LoopMemory.within(HEAP_BYTES);
+    private final PortMemory memory = new PortMemory(HEAP_BYTES);
     private final FrameClient client = new FrameClient(memory);
     private final Random random = new Random(1);
 
@@ -275,6 +275,18 @@ class Http2ConnectionTest {
                 .as("the short answer")
                 .isEqualTo(100);
         assertThat(client.streams.getFirst().gone().isComplete()).isFalse();
+    }
+
+    @Test
+    void anAnswerCountsWholeUntilItsLastByteHasLeft() {
+        FrameClient other = new FrameClient(memory);
+        byte[] answer = new byte[HEAP_BYTES / 5];
+        other.streamWindows(answer.length - 1).send().open(1).write(answer);
+        other.window(0, answer.length).send().received();
+
+        client.open(1).write(answer);
+
+        assertThat(other.received()).containsExactly("1 reset INTERNAL_ERROR");
     }
 
     @Test

@@ -145,16 +145,16 @@ class BackupsTest {
         fill();
         Keyspace first = Keyspace.open(MemoryTable.empty(), 1);
         for (List<SavedRow> part : parts(saved)) {
-            restore(first, part, 50_000);
+            restore(first, part, 5_000_000);
         }
         Keyspace lagging = Keyspace.open(MemoryTable.empty(), 1);
 
         for (List<SavedRow> part : parts(first)) {
-            restore(lagging, part, 40_000);
+            restore(lagging, part, 4_000_000);
         }
 
-        assertThat(first.revision()).isEqualTo(50_000_000);
-        assertThat(lagging.revision()).isEqualTo(1_000_000_000_000L);
+        assertThat(first.revision()).isEqualTo(5_000_000_000L);
+        assertThat(lagging.revision()).isEqualTo(6_000_000_000L);
     }
 
     @Test
