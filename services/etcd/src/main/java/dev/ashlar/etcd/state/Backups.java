@@ -30,7 +30,7 @@ import dev.ashlar.etcd.proto.SavedRow;
  */
 final class Backups {
     /** Room for the revisions that were given out after a backup, when the time of the shard lags after an outage. */
-    private static final long REVISION_GAP_MIN = 1_000_000_000L;
+    private static final long REVISION_GAP = 1_000_000_000L;
 
     private static final int PART_KEYS = 1_000;
     private static final long PART_BYTES = 1 << 20;
@@ -170,9 +170,9 @@ final class Backups {
     private KeyspaceCounters.Builder after(long savedRevision, long nowMs) {
         // A keyspace that can be deleted may get the same backup twice, and no keyspace takes a revision each
         // microsecond.
-        long revision = rows.keyspace() == Keyspaces.DEFAULT
-                ? BackupReader.revisionAfter(savedRevision)
-                : Math.max(savedRevision + REVISION_GAP_MIN, nowMs * 1_000);
+        long nowMicros = nowMs * 1_000;
+        long ofNamed = nowMicros > savedRevision ? nowMicros : savedRevision + REVISION_GAP;
+        long revision = rows.keyspace() == Keyspaces.DEFAULT ? BackupReader.revisionAfter(savedRevision) : ofNamed;
         return KeyspaceCounters.newBuilder().setRevision(revision).setCompacted(revision);
     }
 }
