@@ -14,19 +14,7 @@ class SnapshotOfADestroyedReplicaTest extends SimClusterTest {
 
     @Test
     void noReceivedFileStays() {
-        cluster = new SimCluster(7, 3, 1, SNAPSHOT_EVERY, directory);
-        cluster.startAll();
-        cluster.world.runFor(4 * SECOND);
-        SimNode late = cluster.nodes().stream()
-                .filter(node -> node != cluster.leader(0).orElseThrow())
-                .findFirst()
-                .orElseThrow();
-        late.kill();
-        for (int i = 0; i < 10 * SNAPSHOT_EVERY; i++) {
-            cluster.submit(0);
-            cluster.world.runFor(SECOND / 50);
-        }
-        late.start();
+        SimNode late = startFollowerThatNeedsASnapshot(SNAPSHOT_EVERY);
         for (int i = 0; i < 10_000 && late.receiving().isEmpty(); i++) {
             cluster.world.runFor(SECOND / 1_000);
         }

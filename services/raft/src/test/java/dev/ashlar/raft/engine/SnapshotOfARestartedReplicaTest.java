@@ -15,19 +15,7 @@ class SnapshotOfARestartedReplicaTest extends SimClusterTest {
 
     @Test
     void aLateDeletionOfEarlierFilesDoesNoHarm() throws IOException {
-        cluster = new SimCluster(7, 3, 1, SNAPSHOT_EVERY, directory);
-        cluster.startAll();
-        cluster.world.runFor(4 * SECOND);
-        SimNode late = cluster.nodes().stream()
-                .filter(node -> node != cluster.leader(0).orElseThrow())
-                .findFirst()
-                .orElseThrow();
-        late.kill();
-        for (int i = 0; i < 10 * SNAPSHOT_EVERY; i++) {
-            cluster.submit(0);
-            cluster.world.runFor(SECOND / 50);
-        }
-        late.start();
+        SimNode late = startFollowerThatNeedsASnapshot(SNAPSHOT_EVERY);
         runUntilFilesAreReceived(late, 1);
         Path earlier = late.receivedFiles().getFirst().getParent();
         late.kill();
