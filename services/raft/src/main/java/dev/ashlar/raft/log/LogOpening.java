@@ -23,7 +23,7 @@ import dev.ashlar.raft.Member;
  *       data that is not on the disk.
  *   <li>Begin a new batch, and sync its BEGIN alone before the other records. The number after a gap is then known if
  *       the batch is torn (see {@link Recovery}).
- *   <li>Delete everything after the tail.
+ *   <li>Delete everything after the tail, and the old segments that the last process released but did not recycle.
  * </ol>
  */
 final class LogOpening {
@@ -79,6 +79,9 @@ final class LogOpening {
             }
             LogWriter writer = new LogWriter(disk, supply, groups, recovery.used());
             boolean spareUsed = begin(writer, recovery, spare);
+            for (Segment released : writer.removeUnneeded()) {
+                files.delete(files.retire(released), released.size);
+            }
             supply.start(spareUsed ? null : spare, writer.segmentNumber() + 1);
             LOG.info(
                     "Opened the write-ahead log in {}: {} groups, {} segments",

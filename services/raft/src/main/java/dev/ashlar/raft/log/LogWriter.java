@@ -214,7 +214,14 @@ final class LogWriter {
         }
     }
 
-    /** Removes and returns the segments that have no live entries once the pending batches are durable. */
+    /** Removes and returns the segments without live entries, oldest first. No record may be pending. */
+    List<Segment> removeUnneeded() {
+        List<Segment> unneeded = unneeded();
+        unneeded.forEach(segment -> segments.remove(segment.number));
+        return unneeded;
+    }
+
+    /** Returns the segments that have no live entries once the pending batches are durable, and moves past them. */
     private List<Segment> unneeded() {
         List<Segment> unneeded = new ArrayList<>();
         while (oldest.number < open.segment.number

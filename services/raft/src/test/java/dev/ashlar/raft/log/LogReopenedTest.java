@@ -1,10 +1,13 @@
 package dev.ashlar.raft.log;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -125,6 +128,44 @@ class LogReopenedTest {
             assertThat(groups.get(1).entries()).extracting(StoredEntry::index).containsExactly(399L, 400L);
             Awaitility.await()
                     .untilAsserted(() -> assertThat(log.bytesOnDisk()).isLessThanOrEqualTo(5 * SMALL.segmentBytes()));
+        }
+    }
+
+    @Test
+    void segmentsThatWereReleasedButNotRecycledAreDeletedAtTheNextStart(@TempDir Path copies) throws Exception {
+        try (SharedLog log = SharedLog.open(dir, SMALL)) {
+            log.writeGroup(1, A, true, List.of(A), List.of());
+            for (int i = 1; i <= 400; i++) {
+                log.append(1, i, 1, (byte) 0, bytes("%200d".formatted(i)));
+            }
+            log.seal().run();
+            copyMissingSegments(dir, copies);
+            log.release(1, 399);
+        }
+        copyMissingSegments(copies, dir);
+        assertThat(segments(dir)).hasSizeGreaterThan(10);
+
+        for (int start = 0; start < 2; start++) {
+            try (SharedLog log = SharedLog.open(dir, SMALL)) {
+                StoredEntry last = log.groups().get(1).entries().getFirst();
+
+                assertThat(log.read(last.position())).isEqualTo(bytes("%200d".formatted(400)));
+                assertThat(segments(dir)).hasSizeLessThanOrEqualTo(3);
+            }
+        }
+    }
+
+    private static void copyMissingSegments(Path from, Path to) throws IOException {
+        for (Path segment : segments(from)) {
+            if (Files.notExists(to.resolve(segment.getFileName()))) {
+                Files.copy(segment, to.resolve(segment.getFileName()));
+            }
+        }
+    }
+
+    private static List<Path> segments(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".wal")).toList();
         }
     }
 
