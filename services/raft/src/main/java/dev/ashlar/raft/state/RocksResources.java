@@ -17,7 +17,6 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
 import org.rocksdb.RateLimiter;
-import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBufferManager;
 
 /**
@@ -69,7 +68,7 @@ public final class RocksResources implements AutoCloseable {
     }
 
     public RocksResources(Budget budget) {
-        RocksDB.loadLibrary();
+        RocksLibrary.load();
         cache = new HyperClockCache(budget.blockCacheBytes() + budget.memtableBytes(), 0, -1, false);
         writeBuffers = new WriteBufferManager(budget.memtableBytes(), cache, false);
         // Without a limit, the limiter gets a very high one: this avoids a second code path.

@@ -4,7 +4,6 @@ import java.util.Random;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -13,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class TurnBatchTest {
     @BeforeAll
     static void load() {
-        RocksDB.loadLibrary();
+        RocksLibrary.load();
     }
 
     @Test
