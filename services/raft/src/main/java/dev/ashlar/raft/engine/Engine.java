@@ -232,6 +232,7 @@ final class Engine {
                 group.stateFailed(e);
             }
         }
+        blocked = false;
         if (!afterTurn.isEmpty()) {
             List<Runnable> callbacks = List.copyOf(afterTurn);
             afterTurn.clear();
@@ -242,7 +243,6 @@ final class Engine {
 
     /** Retries the end of the turn that found a disk full, before any other work. */
     private boolean retryBlockedTurn() {
-        blocked = false;
         endTurn();
         return !blocked && fault.isEmpty();
     }

@@ -159,13 +159,18 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
 
     @Override
     public boolean leaseValid() {
-        return leadership.leaseValid(engine.clockNanos());
+        return answersReads(engine.clockNanos());
+    }
+
+    /** While a full disk blocks the engine, followers may have applied entries that this state has not written. */
+    private boolean answersReads(long nowNanos) {
+        return !engine.blocked() && leadership.leaseValid(nowNanos);
     }
 
     @Override
     public long stalenessMs() {
         long now = engine.clockNanos();
-        return leadership.leaseValid(now) ? 0 : Math.min(freshness.ageMs(now), leadership.ageMs(now));
+        return answersReads(now) ? 0 : Math.min(freshness.ageMs(now), leadership.ageMs(now));
     }
 
     @Override

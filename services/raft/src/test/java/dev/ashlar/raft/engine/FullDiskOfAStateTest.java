@@ -27,4 +27,22 @@ class FullDiskOfAStateTest extends SimClusterTest {
         assertThat(state.applied()).hasSize(1);
         cluster.checkConverged();
     }
+
+    @Test
+    void aLeaderAnswersNoReadsWhileItsStateLacksCommittedEntries() {
+        cluster = new SimCluster(8, 3, 1, 1_000, directory);
+        cluster.startAll();
+        cluster.world.runFor(4 * SECOND);
+        SimNode leader = cluster.leader(0).orElseThrow();
+        assertThat(leader.group(0).leaseValid()).isTrue();
+
+        leader.state(0).diskFull(true);
+        cluster.submit(0);
+        cluster.world.runFor(100 * MS);
+        assertThat(leader.group(0).leaseValid()).isFalse();
+
+        leader.state(0).diskFull(false);
+        cluster.world.runFor(200 * MS);
+        assertThat(leader.group(0).leaseValid()).isTrue();
+    }
 }
