@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -49,10 +50,13 @@ class HostsOnLoopbackTest {
 
     @BeforeEach
     void startAll() throws IOException {
-        for (int i = 0; i < 3; i++) {
-            String id = "store-" + i + ".000000000000000" + i;
-            members.add(new Member(id, i + 1));
-            try (ServerSocket socket = new ServerSocket(0)) {
+        try (ServerSocket first = new ServerSocket(0);
+                ServerSocket second = new ServerSocket(0);
+                ServerSocket third = new ServerSocket(0)) {
+            for (ServerSocket socket : List.of(first, second, third)) {
+                int i = members.size();
+                String id = "store-" + i + ".000000000000000" + i;
+                members.add(new Member(id, i + 1));
                 addresses.put(id, "127.0.0.1:" + socket.getLocalPort());
             }
         }
@@ -100,19 +104,30 @@ class HostsOnLoopbackTest {
     void leadershipIsTransferred() throws Exception {
         int from = leader(0);
         int to = (from + 1) % 3;
-        groups[from][0].transferLeadership(members.get(to)).get(30, TimeUnit.SECONDS);
+        // A lease needs only one follower. The transfer is refused while the other one has not answered yet.
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .ignoreException(ExecutionException.class)
+                .untilAsserted(() ->
+                        groups[leader(0)][0].transferLeadership(members.get(to)).get(30, TimeUnit.SECONDS));
         Awaitility.await().atMost(PATIENCE).until(() -> groups[to][0].leaseValid());
         assertThat(groups[from][0].leaseValid()).isFalse();
     }
 
     @Test
     void aReadBarrierSucceedsOnAnyVoter() {
-        int leader = leader(1);
-        ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
-        groups[leader][1].readBarrier(() -> told.add("ready"), failure -> told.add("failed"));
-        groups[(leader + 1) % 3][1].readBarrier(() -> told.add("ready"), failure -> told.add("failed"));
-        Awaitility.await().atMost(PATIENCE).until(() -> told.size() == 2);
-        assertThat(told).containsExactly("ready", "ready");
+        // A follower refuses while it has not heard of the leader, and for a second after a slow answer.
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+            int leader = leader(1);
+            assertThat(List.of(readBarrier(leader), readBarrier((leader + 1) % 3)))
+                    .containsExactly("ready", "ready");
+        });
+    }
+
+    private String readBarrier(int host) throws Exception {
+        CompletableFuture<String> told = new CompletableFuture<>();
+        groups[host][1].readBarrier(() -> told.complete("ready"), failure -> told.complete("failed"));
+        return told.get(30, TimeUnit.SECONDS);
     }
 
     /**

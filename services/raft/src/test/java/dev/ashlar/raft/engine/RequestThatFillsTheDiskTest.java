@@ -58,7 +58,7 @@ class RequestThatFillsTheDiskTest {
         if (Thread.currentThread() == writer) {
             return Long.MAX_VALUE;
         }
-        while (full && writer.getState() != Thread.State.WAITING) {
+        while (full && writer.getState() != Thread.State.TIMED_WAITING) {
             Thread.onSpinWait();
         }
         return full ? -1 : Long.MAX_VALUE;

@@ -24,6 +24,8 @@ class PowerCutDisk extends Disk {
     private boolean offAtForce;
     volatile long usable = Long.MAX_VALUE;
 
+    private volatile Thread asker = Thread.currentThread();
+
     PowerCutDisk() {
         this(false);
     }
@@ -33,8 +35,15 @@ class PowerCutDisk extends Disk {
         this.forgetful = forgetful;
     }
 
+    /** Whether the thread that last asked for the free space waits for work. */
+    boolean isSupplyIdle() {
+        Thread.State state = asker.getState();
+        return state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+    }
+
     @Override
     long usableBytes(Path dir) {
+        asker = Thread.currentThread();
         return usable;
     }
 

@@ -82,8 +82,9 @@ class ReusedSegmentsTest {
     private Set<Object> settled() {
         AtomicReference<Set<Object>> last = new AtomicReference<>(Set.of(dir));
         Awaitility.await().pollInterval(Duration.ofMillis(100)).until(() -> {
+            boolean isIdle = disk.isSupplyIdle();
             Set<Object> now = keys("*.free");
-            return now.equals(last.getAndSet(now));
+            return now.equals(last.getAndSet(now)) && isIdle;
         });
         return last.get();
     }

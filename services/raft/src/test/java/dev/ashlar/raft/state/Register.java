@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
@@ -80,10 +81,11 @@ final class Register extends RocksStateMachine {
         });
     }
 
-    /** Scans until the state asks long work to end. */
-    long walkUntilAskedToEnd(CountDownLatch inside) throws IOException {
+    /** Enters a scan, waits for the permit, and scans until the state asks long work to end. */
+    long walkUntilAskedToEnd(CountDownLatch inside, Semaphore permit) throws IOException {
         return walk(iterator -> {
             inside.countDown();
+            permit.acquireUninterruptibly();
             while (true) {
                 iterator.seekToFirst();
                 checkNotClosing();

@@ -9,6 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -178,10 +179,13 @@ class SnapshotInstallTest {
     void longReadersAreAskedToEndBeforeAnInstallation() throws Exception {
         turn(target, 1, "a=1");
         CountDownLatch inside = new CountDownLatch(1);
+        Semaphore permit = new Semaphore(0);
         try (ExecutorService threads = Executors.newFixedThreadPool(1)) {
-            Future<Long> walk = threads.submit(() -> target.walkUntilAskedToEnd(inside));
+            Future<Long> walk = threads.submit(() -> target.walkUntilAskedToEnd(inside, permit));
             inside.await();
-            assertThat(target.isReadyToInstall()).isFalse();
+            boolean readyDuringWalk = target.isReadyToInstall();
+            permit.release();
+            assertThat(readyDuringWalk).isFalse();
             assertThatThrownBy(() -> walk.get(30, TimeUnit.SECONDS)).hasMessageContaining("replaced");
             await().until(target::isReadyToInstall);
         }

@@ -25,7 +25,9 @@ import java.util.stream.Stream;
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +45,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 class SnapshotStreamTest {
+    private static final String SLOW_PEERS = "slow-peers";
     private static final int GROUP = 3;
     private static final long INDEX = 123_456_789_012L;
 
@@ -62,11 +65,13 @@ class SnapshotStreamTest {
     private TcpTransport b;
 
     @BeforeEach
-    void start() throws IOException {
+    void start(TestInfo test) throws IOException {
         from = Files.createDirectory(dir.resolve("from"));
         into = Files.createDirectory(dir.resolve("into"));
-        a = peers.start(A, new Inbox());
-        b = peers.start(B, inboxB);
+        // A receiver reads nothing while it syncs a large file, which takes seconds on a slow disk.
+        Timings timings = test.getTags().contains(SLOW_PEERS) ? Timings.DEFAULT : TestPeers.QUICK;
+        a = peers.start(A, 1, TestPeers.CLUSTER, new Inbox(), timings);
+        b = peers.start(B, 1, TestPeers.CLUSTER, inboxB, timings);
         inboxB.snapshots = _ -> snapshot();
     }
 
@@ -89,6 +94,7 @@ class SnapshotStreamTest {
     }
 
     @Test
+    @Tag(SLOW_PEERS)
     void twoHundredMegabytesNeedLittleHeapAndFramesStillPass() throws Exception {
         for (int i = 0; i < 4; i++) {
             write("00000" + i + ".sst", 50_000_000);
@@ -179,6 +185,7 @@ class SnapshotStreamTest {
     }
 
     @Test
+    @Tag(SLOW_PEERS)
     void aThirdStreamAtOnceIsRefusedWithAReasonAndServedLater() throws Exception {
         write("000001.sst", 10);
         CountDownLatch stuck = new CountDownLatch(1);
