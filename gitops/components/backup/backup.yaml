@@ -32,7 +32,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 3
-      activeDeadlineSeconds: 3600
+      activeDeadlineSeconds: 21600
       # exit code 4: made, and not copied out of the cluster. Another try would make another backup, and push out an old one
       podFailurePolicy:
         rules:

@@ -8,7 +8,7 @@ metadata:
 spec:
   # exit code 3 is final: there is no backup, it is damaged, or the cluster is not empty
   backoffLimit: 6
-  activeDeadlineSeconds: 7200
+  activeDeadlineSeconds: 43200
   podFailurePolicy:
     rules:
       - action: FailJob

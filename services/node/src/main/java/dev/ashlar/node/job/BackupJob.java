@@ -37,7 +37,7 @@ import static java.net.http.HttpResponse.BodySubscribers.replacing;
  *   <li>Stream {@code GET /v1/backup} of a store into a file whose name ends in {@code .part}. If the volume is full,
  *       delete the oldest backup and try again, but never delete the newest.
  *   <li>Read that file to its end. Only a complete backup gets its final name, {@code ashlar-TIME.backup}. A backup
- *       without keys ({@link #keys}) is discarded: after a loss of data such backups would push out the good ones.
+ *       without keys ({@link #content}) is discarded: after a loss of data such backups would push out the good ones.
  *   <li>Delete all backups but the {@code ASHLAR_KEEP} newest.
  *   <li>With {@code ASHLAR_S3_URL}, copy them out of the cluster ({@link BucketCopies}).
  * </ol>

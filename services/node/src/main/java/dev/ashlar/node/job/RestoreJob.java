@@ -3,17 +3,11 @@ package dev.ashlar.node.job;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +18,6 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
@@ -37,14 +30,13 @@ import dev.ashlar.common.backup.KeyspaceRows;
  * <ol>
  *   <li>Wait until the cluster answers, and read the key {@value #MARK}, which holds the state of the restore.
  *       {@code done}: exit, whatever clients have written or deleted since. {@code begun}: continue with the same file,
- *       even if there are newer ones. No such key: take the newest backup with keys ({@link BackupJob#keys}), by the
+ *       even if there are newer ones. No such key: take the newest backup with keys ({@link BackupJob#content}), by the
  *       time in its header. The cluster that replaced a lost one may have been backed up too.
  *   <li>Before that, copy this backup from the bucket if the settings name one ({@link BucketCopies}).
  *   <li>Read the whole file: an incomplete or damaged one is refused before anything is written.
  *   <li>When a restore begins, check that the cluster has no keys, raise its revisions above the backup's, and write
  *       {@code begun}.
- *   <li>Create every key. A key that exists must have the same value, because an earlier attempt of this Job created
- *       it. Nothing is ever overwritten.
+ *   <li>Create every key ({@link KeyCreation}).
  *   <li>Write {@code done}.
  * </ol>
  *
@@ -71,37 +63,19 @@ final class RestoreJob {
     private static final int CREATED = 201;
     private static final int NOTHING = 204;
     private static final int CONFLICT = 409;
-    private static final int THERE = 412;
-    private static final int NOT_FOUND = 404;
-    private static final int TOO_MANY = 429;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int KEYS_PER_LINE = 100_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** A failure that a retry cannot fix. */
-    private static final class RefusedException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        RefusedException(String why) {
-            super(why);
-        }
-    }
-
-    private final HttpClient http;
     private final Map<String, String> environment;
-    private final String store;
-    private final String token;
-    private final long waitNanos;
+    private final StoreRequests store;
 
     private RestoreJob(HttpClient http, Map<String, String> environment) {
-        this.http = http;
         this.environment = environment;
-        this.store = environment.getOrDefault("ASHLAR_STORE_URL", "http://store:8080");
-        this.token = environment.getOrDefault("ASHLAR_TOKEN", "").strip();
-        this.waitNanos = TimeUnit.SECONDS.toNanos(Long.parseLong(environment.getOrDefault("ASHLAR_WAIT_S", "300")));
+        this.store = new StoreRequests(http, environment);
     }
 
     static int run(Path path, Map<String, String> environment) {
-        try (HttpClient http = Clients.of(TIMEOUT, "ASHLAR_CA_FILE", environment)) {
+        try (HttpClient http = Clients.of(StoreRequests.TIMEOUT, "ASHLAR_CA_FILE", environment)) {
             new RestoreJob(http, environment).restore(path);
             return 0;
         } catch (RefusedException | ApiFailure e) {
@@ -177,8 +151,8 @@ final class RestoreJob {
     }
 
     private void restore(Path path) throws IOException, InterruptedException, RefusedException, ApiFailure {
-        HttpResponse<byte[]> mark = send("GET", key(MARK), Map.of(), new byte[0]);
-        String state = mark.statusCode() == WHOLE ? text(mark) : "";
+        HttpResponse<byte[]> mark = store.get(StoreRequests.key(MARK));
+        String state = mark.statusCode() == WHOLE ? StoreRequests.text(mark) : "";
         if (state.startsWith("done")) {
             System.out.println("restore: this cluster was restored already (" + state + "), nothing was changed");
             return;
@@ -201,44 +175,63 @@ final class RestoreJob {
         if (!chosen.content().keyspaces().isEmpty()) {
             send(List.of(rows.begin()));
         }
-        if (!state.startsWith(BEGUN)) {
-            beginAbove(chosen.content().above());
-            create(MARK, (BEGUN + file.getFileName()).getBytes(StandardCharsets.UTF_8), "text/plain", 0);
-        }
-        long keys = 0;
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-            BackupReader reader = new BackupReader(in);
-            for (List<BackupItem> items = reader.next(); !items.isEmpty(); items = reader.next()) {
-                for (BackupItem item : items) {
-                    if (item.isOfKeyspace()) {
-                        send(rows.add(item));
-                    } else if (!item.key().equals(MARK)) {
-                        create(item.key(), item.value(), item.contentType(), item.ttlMs());
-                        keys++;
-                    }
-                }
+        long keys;
+        try (KeyCreation creation = new KeyCreation(store)) {
+            if (!state.startsWith(BEGUN)) {
+                beginAbove(chosen.content().above());
+                byte[] begun = (BEGUN + file.getFileName()).getBytes(StandardCharsets.UTF_8);
+                creation.add(new BackupItem(MARK, begun, "text/plain", 1, 1, 0));
+                creation.finish();
             }
+            keys = copy(file, creation, rows);
         }
         send(rows.rest());
         String done = "done " + file.getFileName() + ", " + keys + " keys";
-        HttpResponse<byte[]> written =
-                send("PUT", key(MARK), Map.of("Content-Type", "text/plain"), done.getBytes(StandardCharsets.UTF_8));
+        HttpResponse<byte[]> written = store.send(
+                "PUT",
+                StoreRequests.key(MARK),
+                Map.of("Content-Type", "text/plain"),
+                done.getBytes(StandardCharsets.UTF_8));
         if (written.statusCode() != WHOLE && written.statusCode() != CREATED) {
             throw new RefusedException("writing the key " + MARK + " failed with status " + written.statusCode());
         }
         System.out.println("restore: " + done);
     }
 
+    /** Sends the items of a backup. Returns the number of its keys. */
+    private long copy(Path file, KeyCreation creation, KeyspaceRows rows)
+            throws IOException, InterruptedException, RefusedException {
+        long keys = 0;
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+            BackupReader reader = new BackupReader(in);
+            for (List<BackupItem> items = reader.next(); !items.isEmpty(); items = reader.next()) {
+                for (BackupItem item : items) {
+                    if (item.isOfKeyspace()) {
+                        creation.finish();
+                        send(rows.add(item));
+                    } else if (!item.key().equals(MARK)) {
+                        creation.add(item);
+                        if (++keys % KEYS_PER_LINE == 0) {
+                            System.out.println("restore: " + keys + " keys");
+                        }
+                    }
+                }
+            }
+        }
+        creation.finish();
+        return keys;
+    }
+
     /** Waits until the cluster takes a keyspace of etcd's API, which it does when it is finalized. */
     private void await(String keyspace, KeyspaceRows.Request question)
             throws IOException, InterruptedException, RefusedException {
-        long endNanos = System.nanoTime() + waitNanos;
+        long endNanos = System.nanoTime() + store.waitNanos();
         for (boolean told = false; ; told = true) {
-            HttpResponse<byte[]> response = send(question.method(), question.path(), Map.of(), question.body());
+            HttpResponse<byte[]> response = store.send(question.method(), question.path(), Map.of(), question.body());
             if (KeyspaceRows.isYes(response.statusCode())) {
                 return;
             }
-            String why = "the backup has the keyspace " + keyspace + " of etcd's API: " + text(response);
+            String why = "the backup has the keyspace " + keyspace + " of etcd's API: " + StoreRequests.text(response);
             if (response.statusCode() != CONFLICT) {
                 throw new RefusedException(why);
             }
@@ -254,28 +247,29 @@ final class RestoreJob {
 
     private void send(List<KeyspaceRows.Request> requests) throws IOException, InterruptedException, RefusedException {
         for (KeyspaceRows.Request request : requests) {
-            HttpResponse<byte[]> response = send(request.method(), request.path(), Map.of(), request.body());
+            HttpResponse<byte[]> response = store.send(request.method(), request.path(), Map.of(), request.body());
             if (response.statusCode() != NOTHING && response.statusCode() != WHOLE) {
-                throw new RefusedException("the keys of etcd's API cannot be restored: " + text(response));
+                throw new RefusedException(
+                        "the keys of etcd's API cannot be restored: " + StoreRequests.text(response));
             }
         }
     }
 
     /** Entity tags and fencing tokens of the lost cluster must not come again. A restore without that is still one. */
     private void beginAbove(long revision) throws IOException, InterruptedException {
-        HttpResponse<byte[]> response = send("POST", "/v1/revision?above=" + revision, Map.of(), new byte[0]);
+        HttpResponse<byte[]> response = store.send("POST", "/v1/revision?above=" + revision, Map.of(), new byte[0]);
         if (response.statusCode() != WHOLE) {
             System.out.println(
                     "restore: revisions (ETags) and fencing tokens begin anew, so clients must read again before"
-                            + " they compare: " + text(response));
+                            + " they compare: " + StoreRequests.text(response));
         }
     }
 
     private void refuseData() throws IOException, InterruptedException, RefusedException {
-        HttpResponse<byte[]> response = send("GET", "/v1/kv?limit=1&keys_only=true", Map.of(), new byte[0]);
+        HttpResponse<byte[]> response = store.get("/v1/kv?limit=1&keys_only=true");
         if (response.statusCode() != WHOLE) {
-            throw new RefusedException(
-                    "listing the keys failed with status " + response.statusCode() + " " + text(response));
+            throw new RefusedException("listing the keys failed with status " + response.statusCode() + " "
+                    + StoreRequests.text(response));
         }
         JsonNode items = JSON.readTree(response.body()).path("items");
         if (!items.isEmpty()) {
@@ -283,68 +277,5 @@ final class RestoreJob {
                     "the cluster holds keys (" + items.path(0).path("key").asText()
                             + ", for example); a backup can only be restored into an empty cluster");
         }
-    }
-
-    private void create(String name, byte[] value, String contentType, long ttlMs)
-            throws IOException, InterruptedException, RefusedException {
-        String ttl = ttlMs == 0 ? "" : "?ttl=" + Math.max(ttlMs, Limits.TTL_MS_MIN) + "ms";
-        HttpResponse<byte[]> response =
-                send("PUT", key(name) + ttl, Map.of("If-None-Match", "*", "Content-Type", contentType), value);
-        if (response.statusCode() == THERE) {
-            HttpResponse<byte[]> there = send("GET", key(name), Map.of(), new byte[0]);
-            if (there.statusCode() == NOT_FOUND && ttlMs > 0) {
-                return; // An earlier attempt created the key, and it has expired since.
-            }
-            if (there.statusCode() != WHOLE || !Arrays.equals(there.body(), value)) {
-                throw new RefusedException("the key " + name + " exists already with another value");
-            }
-        } else if (response.statusCode() != CREATED && response.statusCode() != WHOLE) {
-            throw new RefusedException(
-                    "writing the key " + name + " failed with status " + response.statusCode() + " " + text(response));
-        }
-    }
-
-    /**
-     * Sends a request, and repeats it while the cluster is unavailable: every request of this Job may be sent twice.
-     */
-    private HttpResponse<byte[]> send(String method, String path, Map<String, String> headers, byte[] body)
-            throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(store + path))
-                .timeout(TIMEOUT)
-                .method(
-                        method,
-                        body.length == 0 && method.equals("GET")
-                                ? BodyPublishers.noBody()
-                                : BodyPublishers.ofByteArray(body));
-        headers.forEach(request::header);
-        if (!token.isEmpty()) {
-            request.header("Authorization", "Bearer " + token);
-        }
-        long endNanos = System.nanoTime() + waitNanos;
-        while (true) {
-            String nobody;
-            try {
-                HttpResponse<byte[]> response = http.send(request.build(), BodyHandlers.ofByteArray());
-                if (response.statusCode() < 500 && response.statusCode() != TOO_MANY) {
-                    return response;
-                }
-                nobody = "answers " + response.statusCode() + " " + text(response);
-            } catch (IOException e) {
-                nobody = "does not answer: " + e;
-            }
-            if (System.nanoTime() - endNanos >= 0) {
-                throw new IOException(store + " " + nobody);
-            }
-            TimeUnit.SECONDS.sleep(1);
-        }
-    }
-
-    private static String text(HttpResponse<byte[]> response) {
-        return new String(response.body(), StandardCharsets.UTF_8).strip();
-    }
-
-    /** The URL path of a key. */
-    static String key(String key) {
-        return "/v1/kv/" + Percent.encode(key, "/");
     }
 }

@@ -6,9 +6,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
@@ -31,6 +35,9 @@ class RestoreJobTest {
     private final AtomicInteger unavailable = new AtomicInteger();
     private final AtomicInteger puts = new AtomicInteger();
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger batches = new AtomicInteger();
+    private final AtomicInteger singlePuts = new AtomicInteger();
+    private volatile String unavailableInBatches = "";
     private volatile boolean everyOther;
     private volatile int refusesPutsFrom = Integer.MAX_VALUE;
     private HttpServer store;
@@ -39,6 +46,7 @@ class RestoreJobTest {
     void start() throws IOException {
         store = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         store.createContext("/v1/kv", this::answer);
+        store.createContext("/v1/batch", this::answer);
         store.start();
         Files.write(
                 directory.resolve("ashlar-2.backup"),
@@ -120,6 +128,21 @@ class RestoreJobTest {
         Files.write(empty.resolve("ashlar-4.backup"), BackupJobTest.backup());
         assertThat(run(empty)).isEqualTo(3);
         assertThat(keys).isEmpty();
+    }
+
+    @Test
+    void keysGoInBatchesAndOneThatFailsThereIsSentAlone() throws IOException {
+        BackupItem[] items = IntStream.range(0, 5_000)
+                .mapToObj(i -> item("key/%04d".formatted(i), "value " + i, 0))
+                .toArray(BackupItem[]::new);
+        Path file = Files.write(directory.resolve("many.backup"), BackupJobTest.backup(items));
+        unavailableInBatches = "key/0777";
+
+        assertThat(run(file)).isZero();
+
+        assertThat(keys).hasSize(5_001).containsEntry("key/0777", "value 777").containsEntry("key/4999", "value 4999");
+        assertThat(batches).hasValueLessThan(25);
+        assertThat(singlePuts).as("that key, and the mark at the end").hasValue(2);
     }
 
     @Test
@@ -222,24 +245,50 @@ class RestoreJobTest {
         } else if (path.equals("/v1/kv")) {
             status = 200;
             body = keys.isEmpty() ? "{\"items\":[]}" : "{\"items\":[{\"key\":\"x\"}]}";
+        } else if (path.equals("/v1/batch")) {
+            status = 207;
+            body = batch(sent);
         } else {
             String key = path.substring("/v1/kv/".length());
             if (exchange.getRequestMethod().equals("GET")) {
                 status = keys.containsKey(key) ? 200 : 404;
                 body = keys.getOrDefault(key, "");
-            } else if (exchange.getRequestHeaders().containsKey("If-None-Match") && keys.containsKey(key)) {
-                status = 412;
-            } else if (puts.incrementAndGet() >= refusesPutsFrom) {
-                status = 413;
             } else {
-                status = 201;
-                keys.put(key, new String(sent, StandardCharsets.UTF_8));
+                singlePuts.incrementAndGet();
+                status = put(key, sent, exchange.getRequestHeaders().containsKey("If-None-Match"));
             }
         }
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
         exchange.getResponseBody().write(bytes);
         exchange.close();
+    }
+
+    private String batch(byte[] request) throws IOException {
+        batches.incrementAndGet();
+        StringJoiner answers = new StringJoiner(",", "{\"items\":[", "]}");
+        for (JsonNode item : new ObjectMapper().readTree(request).path("items")) {
+            String key = item.path("key").asText();
+            int status = key.equals(unavailableInBatches)
+                    ? 503
+                    : put(
+                            key,
+                            item.path("value").binaryValue(),
+                            item.path("absent").asBoolean());
+            answers.add("{\"status\":" + status + "}");
+        }
+        return answers.toString();
+    }
+
+    private int put(String key, byte[] value, boolean onlyIfAbsent) {
+        if (onlyIfAbsent && keys.containsKey(key)) {
+            return 412;
+        }
+        if (puts.incrementAndGet() >= refusesPutsFrom) {
+            return 413;
+        }
+        keys.put(key, new String(value, StandardCharsets.UTF_8));
+        return 201;
     }
 
     private static BackupItem item(String key, String value, long ttlMs) {
