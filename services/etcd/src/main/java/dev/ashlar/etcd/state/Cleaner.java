@@ -47,6 +47,9 @@ final class Cleaner {
         int known = last ? found.size() : found.size() - 1;
         for (int i = 0; i < known; i++) {
             Old old = found.get(i);
+            if (old.version().getModRevision() > compacted) {
+                continue;
+            }
             boolean replacedByNext =
                     i + 1 < found.size() && found.get(i + 1).key().equals(old.key());
             long replacedAt = replacedByNext ? found.get(i + 1).version().getModRevision() : newestRevision(old.key());

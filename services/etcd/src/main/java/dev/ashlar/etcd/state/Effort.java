@@ -1,5 +1,7 @@
 package dev.ashlar.etcd.state;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Limits for what one request looks at. For a command they depend on the log alone, so every replica refuses the same ones
  * (S3): all shards of a store wait while it is applied, and each replica builds its answer.
@@ -15,11 +17,15 @@ final class Effort {
     /** Share of the heap for the answer of one read. It exists three times while it is sent. */
     private static final long READ_SHARE = 24;
 
+    /** Rows after which a read checks that its client still waits. Short reads never check. */
+    private static final int CHECK_EVERY_ROWS = 1_024;
+
     private final long rowsMax;
     private final long bytesMax;
     private long entryBytes;
     private long rows;
     private long bytes;
+    private BooleanSupplier isAbandoned = () -> false;
 
     private Effort(long rowsMax, long bytesMax) {
         this.rowsMax = rowsMax;
@@ -37,6 +43,11 @@ final class Effort {
                 Math.clamp(Runtime.getRuntime().maxMemory() / READ_SHARE, READ_BYTES_MIN, READ_BYTES_MAX));
     }
 
+    /** Ends reads early when a condition holds. Not for commands, which must do the same on every replica. */
+    void stopWhen(BooleanSupplier condition) {
+        isAbandoned = condition;
+    }
+
     /** Must be called before the commands of each log entry. */
     void beginEntry() {
         entryBytes = 0;
@@ -51,6 +62,9 @@ final class Effort {
     void row() {
         if (++rows > rowsMax) {
             throw EtcdError.TOO_MANY_KEYS.exception();
+        }
+        if (rows % CHECK_EVERY_ROWS == 0 && isAbandoned.getAsBoolean()) {
+            throw EtcdError.TIMEOUT.exception();
         }
     }
 

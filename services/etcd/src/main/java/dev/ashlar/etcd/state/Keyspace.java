@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 
 import com.google.protobuf.ByteString;
@@ -396,6 +397,12 @@ public final class Keyspace {
     }
 
     // ---- Reads
+
+    /** Makes long reads of a view fail once nobody waits for their answer. */
+    public Keyspace until(BooleanSupplier isAbandoned) {
+        effort.stopWhen(isAbandoned);
+        return this;
+    }
 
     /** Answers a range, or refuses it at a revision that cannot be read. */
     RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {

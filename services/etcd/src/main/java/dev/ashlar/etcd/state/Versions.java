@@ -16,6 +16,11 @@ import dev.ashlar.etcd.proto.KeyVersion;
 
 /** Versions of a keyspace's keys, and where their values are. Belongs to the thread that may use the table. */
 final class Versions {
+    /** Memory for the older versions of one window, and what each takes beside its key. */
+    private static final int WINDOW_BYTES = 256 << 10;
+
+    private static final int FOUND_BYTES = 160;
+
     /** Version of a key. */
     record Found(ByteString key, KeyVersion version) {}
 
@@ -81,45 +86,81 @@ final class Versions {
         return found;
     }
 
-    /** Visits the keys that existed in a range at a revision. Only keys with older versions cost memory. */
+    /** Visits the keys that existed in a range at a revision. Memory and effort are those of the visited keys. */
     void at(long revision, KeyRange range, Visitor visitor) throws IOException {
-        Deque<Found> older = range.isEmpty() ? new ArrayDeque<>() : lastOlder(revision, range);
-        boolean[] goesOn = {true};
-        newestIn(range, newest -> {
-            while (goesOn[0] && order(older.peek(), newest) < 0) {
-                goesOn[0] = visitor.visit(older.remove());
+        Optional<KeyRange> rest = Optional.of(range).filter(keys -> !keys.isEmpty());
+        while (rest.isPresent()) {
+            Window window = new Window(revision, rest.get());
+            rest = window.visit(visitor) ? window.rest() : Optional.empty();
+        }
+    }
+
+    /** The first part of a range, whose older versions fit into memory. */
+    private final class Window {
+        private final long revision;
+        private final KeyRange range;
+        /** The last older version of each key up to the revision, without deletions. */
+        private final Deque<Found> older = new ArrayDeque<>();
+        /** First key after the window; empty when the window ends with the range. */
+        private Optional<ByteString> next = Optional.empty();
+
+        private ByteString lastKey = ByteString.EMPTY;
+        private long bytes;
+        private boolean goesOn = true;
+
+        Window(long revision, KeyRange range) throws IOException {
+            this.revision = revision;
+            this.range = range;
+            table.scan(range.low(rows, Rows.OLDER), range.high(rows, Rows.OLDER), this::add);
+            older.removeIf(found -> found.version().getDeleted());
+        }
+
+        private boolean add(byte[] row, byte[] value) throws IOException {
+            ByteString key = Rows.keyOfOlder(row);
+            if (!key.equals(lastKey)) {
+                if (bytes >= WINDOW_BYTES) {
+                    next = Optional.of(key);
+                    return false;
+                }
+                lastKey = key;
+                bytes += key.size() + FOUND_BYTES;
             }
-            Found before = order(older.peek(), newest) == 0 ? older.remove() : null;
-            Found then = newest.version().getModRevision() <= revision ? newest : before;
-            if (goesOn[0] && then != null) {
-                goesOn[0] = visitor.visit(then);
+            effort.row();
+            KeyVersion version = version(value);
+            if (version.getModRevision() <= revision) {
+                if (!older.isEmpty() && older.peekLast().key().equals(key)) {
+                    older.removeLast();
+                }
+                older.add(new Found(key, version));
             }
-            return goesOn[0];
-        });
-        while (goesOn[0] && !older.isEmpty()) {
-            goesOn[0] = visitor.visit(older.remove());
+            return true;
+        }
+
+        /** Returns whether the visitor wants more keys. */
+        boolean visit(Visitor visitor) throws IOException {
+            newestIn(new KeyRange(range.key(), next.orElse(range.end())), newest -> {
+                while (goesOn && order(older.peek(), newest) < 0) {
+                    goesOn = visitor.visit(older.remove());
+                }
+                Found before = order(older.peek(), newest) == 0 ? older.remove() : null;
+                Found then = newest.version().getModRevision() <= revision ? newest : before;
+                if (goesOn && then != null) {
+                    goesOn = visitor.visit(then);
+                }
+                return goesOn;
+            });
+            while (goesOn && !older.isEmpty()) {
+                goesOn = visitor.visit(older.remove());
+            }
+            return goesOn;
+        }
+
+        Optional<KeyRange> rest() {
+            return next.map(key -> new KeyRange(key, range.end()));
         }
     }
 
     private static int order(Found older, Found newest) {
         return older == null ? 1 : KeyRange.compare(older.key(), newest.key());
-    }
-
-    /** The last older version of each key up to a revision, without deletions. */
-    private Deque<Found> lastOlder(long revision, KeyRange range) throws IOException {
-        Deque<Found> last = new ArrayDeque<>();
-        table.scan(range.low(rows, Rows.OLDER), range.high(rows, Rows.OLDER), (row, value) -> {
-            effort.row();
-            Found found = new Found(Rows.keyOfOlder(row), version(value));
-            if (found.version().getModRevision() <= revision) {
-                if (!last.isEmpty() && last.peekLast().key().equals(found.key())) {
-                    last.removeLast();
-                }
-                last.add(found);
-            }
-            return true;
-        });
-        last.removeIf(found -> found.version().getDeleted());
-        return last;
     }
 }

@@ -3,7 +3,6 @@ package dev.ashlar.raft.state;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 
 /**
@@ -23,7 +22,7 @@ final class OpenViews {
 
     /** Opens a view of the present state. The caller must be inside the guard. */
     StateView open(RocksDB db) {
-        StateView view = new StateView(db, db.getSnapshot(), new ReadOptions().setFillCache(false), this::close);
+        StateView view = new StateView(db, db.getSnapshot(), this::close);
         views.add(view);
         return view;
     }

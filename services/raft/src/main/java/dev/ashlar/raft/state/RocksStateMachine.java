@@ -200,6 +200,11 @@ public abstract class RocksStateMachine implements StateMachine {
         return database.walk(view, walk);
     }
 
+    /** Scans the rows of a view from {@code low} (inclusive) to {@code high} (exclusive), through the cache. */
+    protected final <T> T walk(StateView view, byte[] low, byte[] high, Walk<T> walk) throws IOException {
+        return database.walk(view, low, high, walk);
+    }
+
     /** Holds an outcome back until the turn is written. If that fails, the origin gets {@code UNKNOWN}. */
     protected final void tellAfterWrite(Command origin, Runnable appliedOutcome) {
         outcomes.hold(origin, appliedOutcome);

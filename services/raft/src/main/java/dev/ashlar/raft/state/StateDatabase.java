@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -269,7 +270,7 @@ final class StateDatabase {
         long stamp = guard.enter();
         try {
             checkOpen(view);
-            return opened().get(view.options(), key);
+            return opened().get(view.keyOptions(), key);
         } catch (RocksDBException e) {
             throw fault("read", e);
         } finally {
@@ -282,7 +283,7 @@ final class StateDatabase {
         long stamp = guard.enter();
         try {
             checkOpen(view);
-            return opened().get(view.options(), key, into);
+            return opened().get(view.keyOptions(), key, into);
         } catch (RocksDBException e) {
             throw fault("read", e);
         } finally {
@@ -300,14 +301,14 @@ final class StateDatabase {
      * among deleted rows, each of which costs as much to skip as an existing one.
      */
     <T> T walk(byte[] low, byte[] high, boolean cached, RocksStateMachine.Walk<T> walk) throws IOException {
-        return walkLong(() -> walkRange(low, high, cached, walk));
+        return walkLong(() -> walkRange(low, high, options -> options.setFillCache(cached), walk));
     }
 
     /** Scans a range for the state machine itself, without filling the cache. Never refused. */
     <T> T walkCold(byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
         long stamp = guard.enter();
         try {
-            return walkRange(low, high, false, walk);
+            return walkRange(low, high, options -> options.setFillCache(false), walk);
         } finally {
             guard.exit(stamp);
         }
@@ -337,15 +338,13 @@ final class StateDatabase {
         }
     }
 
-    private <T> T walkRange(byte[] low, byte[] high, boolean cached, RocksStateMachine.Walk<T> walk)
+    private <T> T walkRange(byte[] low, byte[] high, UnaryOperator<ReadOptions> how, RocksStateMachine.Walk<T> walk)
             throws IOException {
         try (Slice from = new Slice(low);
                 Slice to = new Slice(high);
-                ReadOptions options = new ReadOptions()
-                        .setFillCache(cached)
-                        .setIterateLowerBound(from)
-                        .setIterateUpperBound(to)) {
-            return walkInside(options, walk);
+                ReadOptions options =
+                        new ReadOptions().setIterateLowerBound(from).setIterateUpperBound(to)) {
+            return walkInside(how.apply(options), walk);
         }
     }
 
@@ -373,7 +372,15 @@ final class StateDatabase {
     <T> T walk(StateView view, RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> {
             checkOpen(view);
-            return walkInside(view.options(), walk);
+            return walkInside(view.scanOptions(), walk);
+        });
+    }
+
+    /** Like {@link #walk(byte[], byte[], boolean, RocksStateMachine.Walk)} with the cache, in a view. */
+    <T> T walk(StateView view, byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
+        return walkLong(() -> {
+            checkOpen(view);
+            return walkRange(low, high, options -> options.setSnapshot(view.snapshot()), walk);
         });
     }
 

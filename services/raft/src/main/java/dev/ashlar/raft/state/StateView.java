@@ -13,23 +13,36 @@ import org.rocksdb.Snapshot;
 public final class StateView implements AutoCloseable {
     private final RocksDB db;
     private final Snapshot snapshot;
-    private final ReadOptions options;
+    private final ReadOptions scanOptions;
+    private final ReadOptions keyOptions;
     private final Consumer<StateView> close;
 
-    StateView(RocksDB db, Snapshot snapshot, ReadOptions options, Consumer<StateView> close) {
+    StateView(RocksDB db, Snapshot snapshot, Consumer<StateView> close) {
         this.db = db;
         this.snapshot = snapshot;
-        this.options = options.setSnapshot(snapshot);
+        this.scanOptions = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
+        this.keyOptions = new ReadOptions().setSnapshot(snapshot);
         this.close = close;
     }
 
-    ReadOptions options() {
-        return options;
+    Snapshot snapshot() {
+        return snapshot;
+    }
+
+    /** Options for a scan of much data, which leaves the cache to other readers. */
+    ReadOptions scanOptions() {
+        return scanOptions;
+    }
+
+    /** Options for single keys. They fill the cache: otherwise each key would read a file's index and filter again. */
+    ReadOptions keyOptions() {
+        return keyOptions;
     }
 
     /** Releases the native resources. Called once, by the state machine, inside its guard. */
     void release() {
-        options.close();
+        scanOptions.close();
+        keyOptions.close();
         db.releaseSnapshot(snapshot);
     }
 

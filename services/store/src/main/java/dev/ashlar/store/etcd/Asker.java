@@ -1,9 +1,12 @@
 package dev.ashlar.store.etcd;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Who sends a request to the leader.
  *
  * @param login token of one of etcd's users; empty when the client has shown none
  * @param member number of the store that the client has asked, which the answer names as in etcd
+ * @param isGone whether nobody waits for the answer any more. Any thread may ask
  */
-record Asker(String login, long member) {}
+record Asker(String login, long member, BooleanSupplier isGone) {}

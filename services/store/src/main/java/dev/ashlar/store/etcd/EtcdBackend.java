@@ -78,10 +78,10 @@ final class EtcdBackend implements Backend {
     @Override
     public Future<byte[]> ask(Method method, Message request, Caller caller) {
         if (method != Method.AUTHENTICATE) {
-            return leader.ask(number, method, request, permissions.areNeeded() ? "" : caller.token());
+            return leader.ask(number, method, request, asker(caller));
         }
         permissions.mayTry(caller, "");
-        return leader.ask(number, method, request, "").onFailure(refused -> {
+        return leader.ask(number, method, request, asker(caller.withToken(""))).onFailure(refused -> {
             if (refused instanceof EtcdException error && error.error() == EtcdError.AUTH_FAILED) {
                 permissions.failed(caller);
             }
@@ -90,7 +90,11 @@ final class EtcdBackend implements Backend {
 
     @Override
     public Future<RangeResponse> part(RangeRequest request, Caller caller) {
-        return leader.part(number, request, permissions.areNeeded() ? "" : caller.token());
+        return leader.part(number, request, asker(caller));
+    }
+
+    private Asker asker(Caller caller) {
+        return new Asker(permissions.areNeeded() ? "" : caller.token(), store.member(), caller.gone()::isComplete);
     }
 
     @Override

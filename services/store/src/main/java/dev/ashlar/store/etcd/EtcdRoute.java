@@ -133,7 +133,8 @@ class EtcdRoute {
         String member = request.getHeader(MEMBER);
         return new Asker(
                 login == null ? "" : login,
-                member == null || !member.matches("\\p{XDigit}{1,16}") ? 0 : Long.parseUnsignedLong(member, 16));
+                member == null || !member.matches("\\p{XDigit}{1,16}") ? 0 : Long.parseUnsignedLong(member, 16),
+                request.response()::closed);
     }
 
     private static int number(HttpServerRequest request) {
@@ -167,14 +168,14 @@ class EtcdRoute {
     }
 
     /** Answers when all calls have an answer. They are short, and changes are in the same entries of the log. */
-    private Future<byte[]> calls(byte[] body) throws InvalidProtocolBufferException {
+    private Future<byte[]> calls(byte[] body, Asker sender) throws InvalidProtocolBufferException {
         List<Future<byte[]>> answers = new ArrayList<>();
         for (ForwardedCall call : ForwardedCalls.parseFrom(body).getCallsList()) {
             answers.add(answer(
                     call.getMethod(),
                     call.getKeyspace(),
                     call.getRequest().toByteArray(),
-                    new Asker(call.getLogin(), call.getMember())));
+                    new Asker(call.getLogin(), call.getMember(), sender.isGone())));
         }
         return Future.join(answers).transform(all -> {
             ForwardedAnswers.Builder message = ForwardedAnswers.newBuilder();
@@ -204,7 +205,7 @@ class EtcdRoute {
             return switch (name) {
                 case POSITION -> work.position(replica, number);
                 case REPORT -> work.report(replica);
-                case CALLS -> calls(body);
+                case CALLS -> calls(body, asker);
                 case PART -> work.part(replica, number, RangeRequest.parseFrom(body), asker);
                 case APPLY -> work.apply(replica, KeyspaceCommand.parseFrom(body));
                 default ->

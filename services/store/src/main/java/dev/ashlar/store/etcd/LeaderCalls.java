@@ -1,6 +1,7 @@
 package dev.ashlar.store.etcd;
 
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import jakarta.inject.Inject;
@@ -51,7 +52,8 @@ import dev.ashlar.store.routing.LeaderWait;
  *   <li>A request is answered here if this store leads, and otherwise sent to the store that does. Without a leader it
  *       waits, at most {@link Limits#LEADER_WAIT_MS}. It waits as long for a {@link KeysJoin}.
  *   <li>A follower answers reads of keys itself, once it has what the leader had committed when it was asked.
- *   <li>When the answer to a change is lost, nobody knows its outcome, so it is not sent again. A read is.
+ *   <li>When the answer to a change is lost, nobody knows its outcome, so it is not sent again. A read is, unless it has
+ *       taken too long.
  * </ol>
  */
 @Singleton
@@ -75,20 +77,16 @@ class LeaderCalls {
         this.store = store;
     }
 
-    /**
-     * The encoded answer to a call of etcd's API.
-     *
-     * @param login token of one of etcd's users; empty when there is none
-     */
-    Future<byte[]> ask(int keyspace, Method method, Message request, String login) {
+    /** The encoded answer to a call of etcd's API. */
+    Future<byte[]> ask(int keyspace, Method method, Message request, Asker asker) {
         return whenLed(() -> {
             Optional<Replica> local = work.leading().or(() -> work.reading(request));
             return local.isEmpty()
-                    ? toLeader(keyspace, method, request, login)
-                    : work.answer(local.get(), keyspace, request, new Asker(login, store.member()))
+                    ? toLeader(keyspace, method, request, asker.login())
+                    : work.answer(local.get(), keyspace, request, asker)
                             .recover(failure ->
                                     isLeaderless(failure) && !local.get().leads()
-                                            ? toLeader(keyspace, method, request, login)
+                                            ? toLeader(keyspace, method, request, asker.login())
                                             : Future.failedFuture(failure));
         });
     }
@@ -131,10 +129,10 @@ class LeaderCalls {
     }
 
     /** The first keys of a range. */
-    Future<RangeResponse> part(int keyspace, RangeRequest request, String login) {
+    Future<RangeResponse> part(int keyspace, RangeRequest request, Asker asker) {
         return whenLed(() -> work.leading()
-                        .map(leading -> work.part(leading, keyspace, request, new Asker(login, store.member())))
-                        .orElseGet(() -> forward(keyspace, EtcdRoute.PART, request, login)))
+                        .map(leading -> work.part(leading, keyspace, request, asker))
+                        .orElseGet(() -> forward(keyspace, EtcdRoute.PART, request, asker.login())))
                 .map(bytes -> read(() -> RangeResponse.parseFrom(bytes)));
     }
 
@@ -214,6 +212,7 @@ class LeaderCalls {
             headers.set(EtcdRoute.LOGIN, login);
         }
         Promise<byte[]> answer = Promise.promise();
+        long sentNanos = System.nanoTime();
         forwarder.send(
                 Replicas.KEYSPACES,
                 address,
@@ -221,7 +220,7 @@ class LeaderCalls {
                 EtcdRoute.PATH + name,
                 headers,
                 Buffer.buffer(request.toByteArray()),
-                sent -> answer.handle(answered(sent, request)));
+                sent -> answer.handle(answered(sent, request, System.nanoTime() - sentNanos)));
         return answer.future();
     }
 
@@ -261,7 +260,7 @@ class LeaderCalls {
         }
     }
 
-    private static Future<byte[]> answered(Forwarded sent, Message request) {
+    private static Future<byte[]> answered(Forwarded sent, Message request, long waitedNanos) {
         return switch (sent) {
             case Forwarded.Answered answer
             when answer.status() == 200 -> Future.succeededFuture(answer.body().getBytes());
@@ -274,7 +273,8 @@ class LeaderCalls {
             case Forwarded.Lost lost -> {
                 boolean changes = request instanceof KeyspaceCommand
                         || Work.command(request).isPresent();
-                yield Future.failedFuture((changes ? EtcdError.TIMEOUT : EtcdError.NO_LEADER).exception());
+                boolean isTooLong = waitedNanos >= TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
+                yield Future.failedFuture((changes || isTooLong ? EtcdError.TIMEOUT : EtcdError.NO_LEADER).exception());
             }
         };
     }

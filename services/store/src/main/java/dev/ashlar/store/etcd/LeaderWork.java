@@ -2,6 +2,7 @@ package dev.ashlar.store.etcd;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -136,7 +137,7 @@ class LeaderWork {
                     Optional<KeyspaceCommand.Builder> command = Work.command(request);
                     return command.isPresent()
                             ? submit(replica, command.get().setKeyspace(number))
-                            : read(replica, number, request);
+                            : read(replica, number, request, asker.isGone());
                 })
                 .map(answer -> encoded(answer, asker));
     }
@@ -155,8 +156,10 @@ class LeaderWork {
         }
         return confirmed(replica)
                 .compose(leads -> permitted(replica, number, request, asker.login()))
-                .compose(permitted ->
-                        longReads.run(number, () -> readBlocking(replica, number, keyspace -> keyspace.part(request))))
+                .compose(permitted -> longReads.run(
+                        number,
+                        () -> readBlocking(replica, number, keyspace -> keyspace.until(asker.isGone())
+                                .part(request))))
                 .map(answer -> encoded(answer, asker));
     }
 
@@ -228,7 +231,7 @@ class LeaderWork {
         Optional<LeaseTimeToLiveRequest> keys = Rights.keysNeeded(grants, request);
         return keys.isEmpty()
                 ? Future.succeededFuture()
-                : read(replica, number, keys.get()).map(lease -> {
+                : read(replica, number, keys.get(), () -> false).map(lease -> {
                     Rights.check(grants, request, (LeaseTimeToLiveResponse) lease.answer());
                     return null;
                 });
@@ -282,13 +285,15 @@ class LeaderWork {
         return confirmed.future();
     }
 
-    private Future<Applied> read(Replica replica, int number, Message request) {
-        if (request instanceof AuthenticateRequest) {
-            return logins.run(number, () -> readBlocking(replica, number, request));
+    private Future<Applied> read(Replica replica, int number, Message request, BooleanSupplier isGone) {
+        if (request instanceof RangeRequest range && range.getRangeEnd().isEmpty() && range.getRevision() <= 0) {
+            return readKey(replica, number, range);
         }
-        return request instanceof RangeRequest range && range.getRangeEnd().isEmpty() && range.getRevision() <= 0
-                ? readKey(replica, number, range)
-                : longReads.run(number, () -> readBlocking(replica, number, request));
+        Turns threads = request instanceof AuthenticateRequest ? logins : longReads;
+        return threads.run(
+                number,
+                () -> readBlocking(
+                        replica, number, keyspace -> Work.read(keyspace.until(isGone), request, replica.nowMs())));
     }
 
     private static Future<Applied> readKey(Replica replica, int number, RangeRequest request) {
@@ -299,10 +304,6 @@ class LeaderWork {
         } catch (IOException unreadable) {
             return Future.failedFuture(failure(unreadable));
         }
-    }
-
-    private static Applied readBlocking(Replica replica, int number, Message request) {
-        return readBlocking(replica, number, keyspace -> Work.read(keyspace, request, replica.nowMs()));
     }
 
     private static Applied readBlocking(Replica replica, int number, KeyspaceReader.Read<Applied> read) {

@@ -2,7 +2,6 @@ package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -208,7 +207,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
         @Override
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walkCold(low, high, iterator -> visit(iterator, low, high, visitor));
+            walkCold(low, high, iterator -> visit(iterator, visitor));
         }
     }
 
@@ -221,7 +220,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
         @Override
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walk(iterator -> visit(iterator, low, high, visitor));
+            walk(low, high, true, iterator -> visit(iterator, visitor));
         }
     }
 
@@ -240,16 +239,15 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
         @Override
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walk(view, iterator -> visit(iterator, low, high, visitor));
+            walk(view, low, high, iterator -> visit(iterator, visitor));
         }
     }
 
-    private static boolean visit(RocksIterator iterator, byte[] low, byte[] high, Table.Visitor visitor)
-            throws IOException {
+    /** Visits the rows within the bounds of an iterator. */
+    private static boolean visit(RocksIterator iterator, Table.Visitor visitor) throws IOException {
         boolean goesOn = true;
-        for (iterator.seek(low); goesOn && iterator.isValid(); iterator.next()) {
-            byte[] key = iterator.key();
-            goesOn = Arrays.compareUnsigned(key, high) < 0 && visitor.visit(key, iterator.value());
+        for (iterator.seekToFirst(); goesOn && iterator.isValid(); iterator.next()) {
+            goesOn = visitor.visit(iterator.key(), iterator.value());
         }
         return goesOn;
     }

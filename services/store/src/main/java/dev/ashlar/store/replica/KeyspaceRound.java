@@ -77,16 +77,6 @@ final class KeyspaceRound {
         List<KeyspaceCommand.Builder> due = new ArrayList<>();
         VisibleKeyspaces keyspaces = replica.kv().keyspaces();
         looks.keySet().removeIf(number -> keyspaces.get(number).isEmpty());
-        long oldRevision = keyspaces
-                .get(Keyspaces.DEFAULT)
-                .filter(Seen::isJoined)
-                .map(seen -> old.due(seen, nowMs))
-                .orElse(0L);
-        if (oldRevision > 0) {
-            due.add(KeyspaceCommand.newBuilder()
-                    .setKeyspace(Keyspaces.DEFAULT)
-                    .setCompaction(CompactionRequest.newBuilder().setRevision(oldRevision)));
-        }
         for (KeyspaceEntry entry : keyspaces.list().getKeyspacesList()) {
             int number = entry.getNumber();
             Optional<Seen> seen = keyspaces.get(number);
@@ -97,6 +87,18 @@ final class KeyspaceRound {
                 due.addAll(found.commands);
                 looks.put(number, new Look(seen.get(), found.nextMs));
             }
+        }
+        boolean isCleaning =
+                due.stream().anyMatch(command -> command.getKeyspace() == Keyspaces.DEFAULT && command.hasCleaning());
+        long oldRevision = keyspaces
+                .get(Keyspaces.DEFAULT)
+                .filter(Seen::isJoined)
+                .map(seen -> old.due(seen, isCleaning, nowMs))
+                .orElse(0L);
+        if (oldRevision > 0) {
+            due.add(KeyspaceCommand.newBuilder()
+                    .setKeyspace(Keyspaces.DEFAULT)
+                    .setCompaction(CompactionRequest.newBuilder().setRevision(oldRevision)));
         }
         return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
     }

@@ -26,14 +26,19 @@ final class OldRevisions {
 
     private final Deque<Mark> marks = new ArrayDeque<>();
 
-    /** Returns the revision to compact to, each only once; 0 for none. */
-    long due(Seen keyspace, long nowMs) {
+    /**
+     * Returns the revision to compact to, each only once; 0 for none.
+     *
+     * @param isCleaning whether the last compaction is still being cleaned up. The next one waits: it would start the cleaning
+     *     at the first key again, and under steady writes the last keys would never be reached
+     */
+    long due(Seen keyspace, boolean isCleaning, long nowMs) {
         Mark now = new Mark(nowMs, keyspace.revision(), keyspace.bytes());
         if (marks.isEmpty() || marks.getLast().isOlderBy(MARKS, now)) {
             marks.add(now);
         }
         long old = 0;
-        while (marks.element().isOlderBy(1, now)) {
+        while (!isCleaning && marks.element().isOlderBy(1, now)) {
             old = marks.remove().revision;
         }
         return old;

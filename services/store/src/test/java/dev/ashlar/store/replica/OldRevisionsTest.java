@@ -14,8 +14,14 @@ class OldRevisionsTest {
     private final OldRevisions revisions = new OldRevisions();
 
     private long due(long revision, long bytes, long afterMs) {
+        return due(revision, bytes, false, afterMs);
+    }
+
+    private long due(long revision, long bytes, boolean isCleaning, long afterMs) {
         return revisions.due(
-                new Seen(revision, bytes, AuthRow.getDefaultInstance(), true, false, true), START_MS + afterMs);
+                new Seen(revision, bytes, AuthRow.getDefaultInstance(), true, false, true),
+                isCleaning,
+                START_MS + afterMs);
     }
 
     @Test
@@ -43,6 +49,14 @@ class OldRevisionsTest {
             assertThat(revision - compacted).isLessThan(2 * OldRevisions.REVISIONS_MAX);
         }
         assertThat(compacted).isPositive();
+    }
+
+    @Test
+    void aCompactionWaitsUntilTheLastOneIsCleanedUp() {
+        due(5, 100, 0);
+
+        assertThat(due(50, 100, true, 61 * MINUTE_MS)).isZero();
+        assertThat(due(50, 100, false, 62 * MINUTE_MS)).isEqualTo(5);
     }
 
     @Test
