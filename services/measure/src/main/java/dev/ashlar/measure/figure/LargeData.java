@@ -43,6 +43,9 @@ public final class LargeData implements Callable<Integer> {
     @Option(names = "--gib", split = ",", defaultValue = "1,10", description = "of values (default ${DEFAULT-VALUE})")
     List<Integer> sizes;
 
+    @Option(names = "--etcd-api", description = "serve etcd's API too, which stores each value twice")
+    boolean etcdApi;
+
     @Mixin
     Scene scene;
 
@@ -57,7 +60,8 @@ public final class LargeData implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> head = new ArrayList<>(List.of(scene.isNative() ? "native stores" : "JVM stores"));
+        List<String> head = new ArrayList<>(
+                List.of((scene.isNative() ? "native stores" : "JVM stores") + (etcdApi ? " with etcd's API" : "")));
         for (int gib : sizes) {
             head.add(gib + " GiB, " + gib * KEYS_PER_GIB / 1_000_000 + " million keys");
             measure(gib * KEYS_PER_GIB);
@@ -70,7 +74,8 @@ public final class LargeData implements Callable<Integer> {
     }
 
     private void measure(int keys) throws IOException, InterruptedException {
-        AshlarCluster.Options all = scene.options().withShards(1);
+        AshlarCluster.Options one = scene.options().withShards(1);
+        AshlarCluster.Options all = etcdApi ? one.withEtcdApi() : one;
         Path backup = all.dir().resolve("backup").toAbsolutePath();
         peakBytes = 0;
         try (AshlarCluster cluster = AshlarCluster.start(all.beside("first", 0))) {
