@@ -28,15 +28,15 @@ import dev.ashlar.common.backup.BackupItem;
  * <ol>
  *   <li>Each is created, never replaced, with its content type and what is left of its time to live. The cluster
  *       decides on the shard, so it may have another number of them.
- *   <li>They go in batches, a few at the same time, under idempotency keys: what broke off is sent again and applies
- *       once.
- *   <li>A key that is there already is equal (an earlier run put it there, when going on is permitted), or ends the
- *       restore: it overwrites nothing.
+ *   <li>They go in batches, a few at the same time. What broke off is sent again.
+ *   <li>A key that is there already is equal (an earlier attempt or run put it there), or ends the restore: it overwrites
+ *       nothing.
  *   <li>The first failure ends it; what was put stays, and a run that goes on finishes the rest.
  * </ol>
  */
 public final class Restore implements AutoCloseable {
     private static final int IN_FLIGHT_MAX = 8;
+    private static final int NOT_FOUND = 404;
 
     private final ApiClient stores;
     private final BatchSender sender;
@@ -55,7 +55,7 @@ public final class Restore implements AutoCloseable {
     /** @param goOn whether keys that are there already may be what an earlier run put */
     public Restore(ApiClient stores, long timeoutMs, boolean goOn, Progress progress) {
         this.stores = stores;
-        this.sender = new BatchSender(stores, timeoutMs);
+        this.sender = BatchSender.ofCreations(stores, timeoutMs);
         this.goOn = goOn;
         this.progress = progress;
     }
@@ -158,23 +158,21 @@ public final class Restore implements AutoCloseable {
                                 + ". What was restored stays; go on with --resume.");
             }
             requireEqual(items.get(writes.indexOf(one.item())));
-            equal.incrementAndGet();
+            (goOn ? equal : created).incrementAndGet();
         }
     }
 
     private void requireEqual(BackupItem item) throws InterruptedException {
-        if (goOn) {
-            Answer there = stores.send(Call.get(Paths.key(item.key())));
-            if (there.ok()
-                    && Arrays.equals(there.body(), item.value())
-                    && there.header("Content-Type").equals(item.contentType())) {
-                return;
-            }
+        Answer there = stores.send(Call.get(Paths.key(item.key())));
+        boolean hasExpired = there.status() == NOT_FOUND && item.ttlMs() > 0;
+        boolean isEqual = there.ok()
+                && Arrays.equals(there.body(), item.value())
+                && there.header("Content-Type").equals(item.contentType());
+        if (!hasExpired && !isEqual) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "the key " + item.key() + " is there already with another value. Nothing is overwritten;"
+                            + " restore into an empty cluster that nobody else writes to.");
         }
-        throw new CliException(
-                ExitCode.REFUSED,
-                "the key " + item.key() + " is there already" + (goOn ? " with another value" : "")
-                        + ". Nothing is overwritten; restore into an empty cluster that nobody else writes to."
-                        + (goOn ? "" : " To go on after an interrupted restore, use --resume."));
     }
 }
