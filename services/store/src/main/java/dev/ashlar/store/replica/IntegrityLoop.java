@@ -27,7 +27,7 @@ import dev.ashlar.store.kv.VerifyCommand;
  * Integrity checks of the local replicas (S3), on two threads of their own.
  *
  * <ol>
- *   <li>The leader of a shard puts a {@link VerifyCommand} into the log once per period. Every replica that applies the
+ *   <li>The leader of a shard puts a {@link VerifyCommand} into the log ({@link VerifySchedule}). Every replica that applies the
  *       command keeps a view of its state at that entry.
  *   <li>One view at a time is read, at a limited rate, and the heartbeat reports its checksum. A replica that cannot
  *       keep up skips verifications.
@@ -43,7 +43,7 @@ public class IntegrityLoop {
 
     private final Replicas replicas;
     private final StoreConfig config;
-    private final Map<Integer, Long> nextVerifyNanos = new HashMap<>();
+    private final VerifySchedule schedule;
     private final Map<Integer, Long> reportedDamage = new HashMap<>();
     private final ScheduledExecutorService checkTimer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("integrity").factory());
@@ -54,6 +54,7 @@ public class IntegrityLoop {
     IntegrityLoop(Replicas replicas, StoreConfig config) {
         this.replicas = replicas;
         this.config = config;
+        this.schedule = new VerifySchedule(TimeUnit.MILLISECONDS.toNanos(config.verifyEveryMs()));
     }
 
     void start(@Observes StartupEvent started) {
@@ -82,14 +83,8 @@ public class IntegrityLoop {
 
     private void proposeVerification(Replica replica) {
         if (config.verifyEveryMs() == 0 || !replica.group().leaseValid()) {
-            nextVerifyNanos.remove(replica.shard());
-            return;
-        }
-        long now = System.nanoTime();
-        long periodNanos = config.verifyEveryMs() * 1_000_000;
-        long due = nextVerifyNanos.computeIfAbsent(replica.shard(), first -> now + periodNanos);
-        if (due - now <= 0) {
-            nextVerifyNanos.put(replica.shard(), now + periodNanos);
+            schedule.forget(replica.shard());
+        } else if (schedule.takeDue(replica.shard(), System.nanoTime())) {
             replica.group().submit(new VerifyCommand());
         }
     }
@@ -122,6 +117,7 @@ public class IntegrityLoop {
     }
 
     private void verify(Replica replica, KvView view) {
+        schedule.began(replica.shard(), System.nanoTime());
         try (view) {
             StateChecksum sum = view.checksum(new Pace(config.verifyBytesPerSecond()));
             replicas.verified(new ReplicaCheck(
@@ -139,6 +135,8 @@ public class IntegrityLoop {
             LOG.warnf("shard %d could not be verified: %s", (Integer) replica.shard(), unreadable.getMessage());
         } catch (RuntimeException bug) {
             LOG.errorf(bug, "shard %d could not be verified", replica.shard());
+        } finally {
+            schedule.ended(replica.shard(), System.nanoTime());
         }
     }
 }
