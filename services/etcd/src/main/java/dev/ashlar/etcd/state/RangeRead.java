@@ -34,6 +34,7 @@ final class RangeRead {
     private final KeyRange range;
     private List<Versions.Found> found = new ArrayList<>();
     private long count;
+    private long partBytes;
 
     private RangeRead(Versions versions, Effort effort, RangeRequest request) {
         this.versions = versions;
@@ -54,18 +55,20 @@ final class RangeRead {
 
     private RangeResponse.Builder part() throws IOException {
         long most = Math.min(limit(), PART_KEYS);
-        visit(one -> {
-            found.add(one);
-            return found.size() <= most;
-        });
         RangeResponse.Builder answer = RangeResponse.newBuilder();
-        long bytes = 0;
-        while (answer.getKvsCount() < Math.min(most, found.size()) && bytes < PART_BYTES) {
-            KeyValue next = answered(found.get(answer.getKvsCount()));
-            bytes += next.getSerializedSize();
-            answer.addKvs(next);
+        visit(one -> {
+            if (found.size() == most || partBytes >= PART_BYTES) {
+                answer.setMore(true);
+                return false;
+            }
+            partBytes +=
+                    request.getKeysOnly() ? one.key().size() : one.version().getBytes();
+            return found.add(one);
+        });
+        for (Versions.Found one : found) {
+            answer.addKvs(answered(one));
         }
-        return answer.setMore(answer.getKvsCount() < found.size());
+        return answer;
     }
 
     private RangeResponse.Builder run() throws IOException {

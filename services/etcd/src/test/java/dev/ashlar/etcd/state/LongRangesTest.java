@@ -73,6 +73,20 @@ class LongRangesTest {
     }
 
     @Test
+    void aPartWithLargeValuesScansOnlyItsOwnKeys() throws IOException {
+        for (int i = 0; i < 20; i++) {
+            put("a/" + i, "x".repeat(100_000));
+        }
+
+        RangeResponse answer =
+                (RangeResponse) view().part(all().clearRevision().build()).answer();
+
+        assertThat(answer.getKvsCount()).isEqualTo(11);
+        assertThat(answer.getMore()).isTrue();
+        assertThat(scannedRows).isEqualTo(12);
+    }
+
+    @Test
     void aReadEndsSoonAfterItsClientHasGone() throws IOException {
         Keyspace abandoned = view().until(() -> scannedRows > 3_000);
 
