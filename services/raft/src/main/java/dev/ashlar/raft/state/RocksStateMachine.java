@@ -144,6 +144,11 @@ public abstract class RocksStateMachine implements StateMachine {
         T walk(RocksIterator iterator) throws IOException;
     }
 
+    /** Size of the files that hold the flushed data. Any thread. */
+    public final long fileBytes() throws IOException {
+        return database.fileBytes();
+    }
+
     /** Reads a key in a view. Any thread. */
     protected final Optional<byte[]> read(StateView view, byte[] key) throws IOException {
         return Optional.ofNullable(database.get(view, key));

@@ -291,6 +291,18 @@ final class StateDatabase {
         }
     }
 
+    /** Size of the files that hold the flushed data. */
+    long fileBytes() throws IOException {
+        long stamp = guard.enter();
+        try {
+            return opened().getLongProperty("rocksdb.live-sst-files-size");
+        } catch (RocksDBException e) {
+            throw fault("read", e);
+        } finally {
+            guard.exit(stamp);
+        }
+    }
+
     /** Scans the written data. */
     <T> T walk(RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> walkInside(readOptions, walk));

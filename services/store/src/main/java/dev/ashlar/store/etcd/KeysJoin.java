@@ -1,6 +1,7 @@
 package dev.ashlar.store.etcd;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -11,12 +12,16 @@ import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
 import io.vertx.core.Vertx;
+import io.vertx.core.WorkerExecutor;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.kv.KeyDifferences;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.replica.Replica;
@@ -36,39 +41,70 @@ class KeysJoin {
     private static final Logger LOG = Logger.getLogger(KeysJoin.class);
     private static final long LOOK_EVERY_MS = 200;
 
+    private static final int KEYS_PER_LINE = 100_000;
+
     private final Vertx vertx;
     private final LeaderWork work;
+    private final Path dataDir;
+    /** The reason of the last warning, which is not repeated. */
+    private String toldReason = "";
 
     @Inject
-    KeysJoin(Vertx vertx, LeaderWork work) {
+    KeysJoin(Vertx vertx, LeaderWork work, StoreConfig config) {
         this.vertx = vertx;
         this.work = work;
+        this.dataDir = Path.of(config.dataDir());
     }
 
     void start() {
+        // The join of a large shard takes longer than Vert.x permits its own workers.
+        look(vertx.createSharedWorkerExecutor("keys-join", 1, 1, TimeUnit.DAYS));
+    }
+
+    private void look(WorkerExecutor thread) {
         vertx.setTimer(LOOK_EVERY_MS, timer -> {
             Optional<Replica> due = work.leading().filter(work::isJoinDue);
             due.ifPresentOrElse(
-                    replica -> vertx.executeBlocking(() -> join(replica)).onComplete(done -> {
-                        if (done.failed()) {
-                            LOG.warnf(
-                                    "the keys of /v1/kv are not in etcd's API yet, will retry: %s",
-                                    done.cause().getMessage());
-                        }
-                        start();
-                    }),
-                    this::start);
+                    replica -> thread.executeBlocking(() -> join(replica))
+                            .onFailure(this::warn)
+                            .onComplete(done -> look(thread)),
+                    () -> look(thread));
         });
     }
 
+    private void warn(Throwable failure) {
+        String reason = String.valueOf(failure.getMessage());
+        if (!reason.equals(toldReason)) {
+            toldReason = reason;
+            LOG.warnf("the keys of /v1/kv are not in etcd's API yet, will retry: %s", reason);
+        }
+    }
+
+    /** A join stores every value again and cannot be undone, so it does not begin on a disk that it would fill. */
+    private void requireSpace(Replica replica) throws IOException {
+        boolean hasBegun = replica.kv()
+                .readKeyspace(
+                        Keyspaces.DEFAULT,
+                        keyspace -> keyspace.isJoined() || keyspace.revision() > Keyspace.FIRST_REVISION);
+        if (!hasBegun && FreeSpace.of(dataDir) < replica.kv().fileBytes()) {
+            throw new IOException("the disk has less free space than the keys take, and they would be stored again."
+                    + " Nothing was changed. Grow the volumes of all stores");
+        }
+    }
+
     private long join(Replica replica) throws IOException, InterruptedException, ExecutionException, TimeoutException {
+        requireSpace(replica);
         apply(replica, Joining.newBuilder());
+        LOG.info("comparing the keys of /v1/kv with those of etcd's API");
         long differences = 0;
         try (KvView view = replica.kv().view()) {
             KeyDifferences search = new KeyDifferences(view);
             for (List<ByteString> keys = search.next(); !keys.isEmpty(); keys = search.next()) {
                 apply(replica, Joining.newBuilder().addAllKeys(keys));
                 differences += keys.size();
+                if (differences % KEYS_PER_LINE < keys.size()) {
+                    LOG.infof("%d keys of /v1/kv were copied into etcd's API so far", differences);
+                }
             }
         }
         apply(replica, Joining.newBuilder().setComplete(true));

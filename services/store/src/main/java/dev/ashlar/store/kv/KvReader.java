@@ -77,4 +77,7 @@ public interface KvReader extends KeyspaceReader {
 
     /** Description of damaged bytes that were found on the disk; empty when there are none. Costs a volatile read. */
     String damage();
+
+    /** Size of the files that hold the flushed data. */
+    long fileBytes() throws IOException;
 }
