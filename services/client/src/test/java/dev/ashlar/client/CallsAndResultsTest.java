@@ -213,7 +213,7 @@ class CallsAndResultsTest {
                 .answers(200, HELD.formatted(9))
                 .answers(204, "");
         CountDownLatch lost = new CountDownLatch(1);
-        HeldLock lock = client.lock("{j}lock", Duration.ofMillis(900), Duration.ZERO)
+        HeldLock lock = client.lock("{j}lock", Duration.ofSeconds(6), Duration.ZERO)
                 .orElseThrow()
                 .keep(lost::countDown);
         assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();

@@ -89,8 +89,8 @@ class RepeatedCallsTest {
 
     @Test
     void whatWasNeverDoneIsToldAsSuch() {
-        store.refuses(503, "no_leader", "Retry-After", "1");
-        try (AshlarClient client = client(Duration.ofSeconds(3))) {
+        store.refuses(503, "no_leader", "Retry-After", "1").refuses(503, "no_leader", "Retry-After", "600");
+        try (AshlarClient client = client(LONG)) {
             AshlarException refused = catchThrowableOfType(AshlarException.class, () -> client.put("k", "v"));
             assertThat(refused.code()).isEqualTo("no_leader");
         }
@@ -100,8 +100,8 @@ class RepeatedCallsTest {
     /** Regression: the client said "nothing was written" although its first attempt may have been applied. */
     @Test
     void aTryThatBrokeOffLeavesTheOutcomeUnknownWhateverIsSaidLater() {
-        store.breaks().refuses(503, "no_leader");
-        try (AshlarClient client = client(SHORT)) {
+        store.breaks().refuses(503, "no_leader", "Retry-After", "600");
+        try (AshlarClient client = client(LONG)) {
             UnknownOutcomeException unknown =
                     catchThrowableOfType(UnknownOutcomeException.class, () -> client.put("k", "v"));
             assertThat(unknown.idempotencyKey()).contains(store.asked.getFirst().header(KEY));

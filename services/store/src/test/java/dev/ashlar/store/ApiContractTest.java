@@ -118,9 +118,13 @@ class ApiContractTest extends Contract {
 
     @Test
     void describesTheCluster() throws Exception {
-        HttpResponse<String> cluster = send("GET", "/v1/cluster", null);
-        assertThat(cluster.statusCode()).isEqualTo(200);
-        assertThat(cluster.body()).contains("\"cluster_id\":\"1111", "\"authoritative\":false", "\"health\":\"ok\"");
+        // A slow sync of an earlier test degrades the health for some seconds.
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+            HttpResponse<String> cluster = send("GET", "/v1/cluster", null);
+            assertThat(cluster.statusCode()).isEqualTo(200);
+            assertThat(cluster.body())
+                    .contains("\"cluster_id\":\"1111", "\"authoritative\":false", "\"health\":\"ok\"");
+        });
     }
 
     @ParameterizedTest

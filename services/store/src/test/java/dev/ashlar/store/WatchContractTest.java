@@ -109,6 +109,12 @@ class WatchContractTest extends Contract {
             String opened = watch.nextBlock().id();
             send("PUT", "/v1/kv/elsewhere", "x");
             EventReader.Event heartbeat = watch.nextBlock();
+            // All watches share one timer, so a heartbeat may have left before the put.
+            for (int early = 0;
+                    early < 2 && heartbeat.name().isEmpty() && heartbeat.id().equals(opened);
+                    early++) {
+                heartbeat = watch.nextBlock();
+            }
             assertThat(heartbeat.name()).isEmpty();
             assertThat(heartbeat.id()).isNotEmpty().isNotEqualTo(opened);
         }

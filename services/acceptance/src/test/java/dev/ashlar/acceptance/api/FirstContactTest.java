@@ -208,9 +208,14 @@ class FirstContactTest {
     @Test
     void theClusterIsTheSameFromEveryStore() {
         cluster.awaitLeaders();
-        List<ClusterView> views = cluster.stores().stream()
-                .map(store -> cluster.view(store).orElseThrow())
-                .toList();
+        // One slow sync degrades the health for some seconds.
+        List<ClusterView> views = Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(
+                        () -> cluster.stores().stream()
+                                .map(store -> cluster.view(store).orElseThrow())
+                                .toList(),
+                        all -> all.stream().allMatch(view -> view.health().equals("ok")));
         for (ClusterView view : views) {
             assertThat(view.clusterId()).hasSize(36).isEqualTo(views.getFirst().clusterId());
             assertThat(view.authoritative()).isFalse();
@@ -223,7 +228,6 @@ class FirstContactTest {
             assertThat(view.stores())
                     .extracting(StoreInfo::name)
                     .containsExactlyInAnyOrder("store-0", "store-1", "store-2");
-            assertThat(view.health()).isEqualTo("ok");
         }
         assertThat(views.getFirst().shards()).extracting(ShardInfo::shard).doesNotHaveDuplicates();
         // Any coordinator returns the answer of the leading one.

@@ -51,14 +51,14 @@ class EtcdApiTest {
             leader.kill();
             ServerProcess other =
                     stores.stream().filter(store -> store != leader).findFirst().orElseThrow();
-            assertThat(etcd.get(other, "key")).isEqualTo("by store-2");
+            assertThat(etcd.getOnceLed(other, "key")).isEqualTo("by store-2");
             assertThat(etcd.put(other, "key", "after the kill")).isGreaterThan(last);
             BooleanSupplier expired = () -> etcd.get(other, "leased").isEmpty();
             etcd.cluster().await("the lease to expire at the new leader", expired);
 
             leader.start();
             etcd.cluster().awaitReady(leader);
-            assertThat(etcd.get(leader, "key")).isEqualTo("after the kill");
+            assertThat(etcd.getOnceLed(leader, "key")).isEqualTo("after the kill");
         }
     }
 

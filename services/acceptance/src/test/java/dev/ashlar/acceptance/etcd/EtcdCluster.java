@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -164,10 +165,25 @@ final class EtcdCluster implements AutoCloseable {
 
     /** The value of a key; empty when there is none. */
     String get(ServerProcess store, String key) {
-        JsonNode value = call(store, "kv/range", "{\"key\":\"" + base64(key) + "\"}")
-                .path("kvs")
-                .path(0)
-                .path("value");
+        return valueIn(range(store, key));
+    }
+
+    /** The value in the first answer that is no error. An election may take longer than a request waits for it. */
+    String getOnceLed(ServerProcess store, String key) {
+        AtomicReference<JsonNode> answer = new AtomicReference<>();
+        cluster.await("an answer of " + store.name(), () -> {
+            answer.set(range(store, key));
+            return answer.get().has("header");
+        });
+        return valueIn(answer.get());
+    }
+
+    private JsonNode range(ServerProcess store, String key) {
+        return call(store, "kv/range", "{\"key\":\"" + base64(key) + "\"}");
+    }
+
+    private static String valueIn(JsonNode answer) {
+        JsonNode value = answer.path("kvs").path(0).path("value");
         return new String(Base64.getDecoder().decode(value.asText()), StandardCharsets.UTF_8);
     }
 

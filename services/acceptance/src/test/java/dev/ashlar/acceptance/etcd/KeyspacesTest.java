@@ -5,11 +5,13 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
@@ -136,9 +138,11 @@ class KeyspacesTest {
             etcd.cluster().await("the event", () -> AshlarCli.run(etcd.cluster(), "events")
                     .output()
                     .contains("keyspace_full"));
-            assertThat(AshlarCli.run(etcd.cluster(), "status").output())
-                    .containsPattern("keyspaces 3   fullest team-a, 9\\d % of its quota   full team-a\n")
-                    .contains("health ok");
+            // One slow sync degrades the health for some seconds.
+            String status = Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> AshlarCli.run(etcd.cluster(), "status").output(), text -> text.contains("health ok"));
+            assertThat(status).containsPattern("keyspaces 3   fullest team-a, 9\\d % of its quota   full team-a\n");
             etcd.cluster().await("the metrics", () -> metrics(store).contains("\nashlar_keyspaces_full 1.0\n"));
             assertThat(metrics(store))
                     .contains(

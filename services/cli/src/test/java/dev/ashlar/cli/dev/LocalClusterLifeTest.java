@@ -70,7 +70,10 @@ class LocalClusterLifeTest {
             assertThat(ready.await(60, TimeUnit.SECONDS)).isTrue();
             long victim = pid("store-1");
             ProcessHandle.of(victim).orElseThrow().destroyForcibly();
-            await().atMost(Duration.ofSeconds(60)).until(() -> pid("store-1") != victim);
+            // The file of the pid is empty while it is written.
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreException(NumberFormatException.class)
+                    .until(() -> pid("store-1") != victim);
             assertThat(printed.toString(StandardCharsets.UTF_8))
                     .contains("store-1 (pid " + victim + ") died: killed (SIGKILL)")
                     .contains("starting store-1")

@@ -35,6 +35,9 @@ class RestoreJobTest {
     private final AtomicInteger unavailable = new AtomicInteger();
     private final AtomicInteger puts = new AtomicInteger();
     private final AtomicInteger requests = new AtomicInteger();
+    /** Content type and time to live of each key in a batch. */
+    private final Map<String, String> forms = new ConcurrentSkipListMap<>();
+
     private final AtomicInteger batches = new AtomicInteger();
     private final AtomicInteger singlePuts = new AtomicInteger();
     private volatile String unavailableInBatches = "";
@@ -74,6 +77,7 @@ class RestoreJobTest {
                 .containsEntry("c", "3")
                 .containsEntry(RestoreJob.MARK, "done ashlar-2.backup, 3 keys")
                 .hasSize(4);
+        assertThat(forms).containsEntry("a", "text/plain for ever").containsEntry("c", "text/plain 60000ms");
         keys.remove("a");
         keys.put("c", "changed");
         assertThat(run(directory)).as("the Job comes back").isZero();
@@ -269,6 +273,9 @@ class RestoreJobTest {
         StringJoiner answers = new StringJoiner(",", "{\"items\":[", "]}");
         for (JsonNode item : new ObjectMapper().readTree(request).path("items")) {
             String key = item.path("key").asText();
+            forms.put(
+                    key,
+                    item.path("content_type").asText() + " " + item.path("ttl").asText("for ever"));
             int status = key.equals(unavailableInBatches)
                     ? 503
                     : put(
