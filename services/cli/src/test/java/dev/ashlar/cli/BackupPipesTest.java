@@ -21,6 +21,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A backup in a pipe: {@code ashlar backup - | ... | ashlar restore -}. */
 class BackupPipesTest {
+    private static final byte[] SAVED = "saved".getBytes(StandardCharsets.UTF_8);
+
     private final FakeStore store = new FakeStore();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -78,6 +80,32 @@ class BackupPipesTest {
     }
 
     @Test
+    void aKeyThatAnAttemptWithoutAnAnswerHasCreatedCountsAsRestored() throws Exception {
+        secondAttemptFinds("saved");
+
+        assertThat(ashlar(backup("a", SAVED), "restore", "-")).isZero();
+
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("restored 1 key\n");
+    }
+
+    @Test
+    void aKeyThatAnotherClientHasCreatedEndsTheRestore() throws Exception {
+        secondAttemptFinds("other");
+
+        assertThat(ashlar(backup("a", SAVED), "restore", "-")).isEqualTo(3);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("the key a is there already with another value");
+    }
+
+    private void secondAttemptFinds(String value) {
+        store.answers(200, "{\"items\":[],\"cursor\":null}")
+                .answers(200, "{\"above\":1}")
+                .answers(207, "{\"items\":[{\"status\":504,\"code\":\"timeout\"}],\"failed\":1}")
+                .answers(207, "{\"items\":[{\"status\":412,\"code\":\"revision_mismatch\"}],\"failed\":1}")
+                .answers(200, value, "Content-Type", "text/plain");
+    }
+
+    @Test
     void jsonIsKept() throws Exception {
         assertThat(ashlar(backup("a"), "backup", "--verify", "-", "-o", "json")).isZero();
         store.answers(200, "{\"items\":[],\"cursor\":null}")
@@ -124,11 +152,15 @@ class BackupPipesTest {
     }
 
     private static byte[] backup(String key) throws IOException {
+        return backup(key, new byte[] {1, -1});
+    }
+
+    private static byte[] backup(String key, byte[] value) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(bytes, new BackupHeader("c-1", 1, "0.1.0", 1));
         writer.shard(to -> {
             ShardSection section = ShardSection.begin(to, 0, 7);
-            section.add(new BackupItem(key, new byte[] {1, -1}, "text/plain", 7, 7, 0));
+            section.add(new BackupItem(key, value, "text/plain", 7, 7, 0));
             return section.end();
         });
         writer.finish();
