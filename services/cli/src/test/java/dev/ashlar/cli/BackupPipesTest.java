@@ -81,7 +81,7 @@ class BackupPipesTest {
 
     @Test
     void aKeyThatAnAttemptWithoutAnAnswerHasCreatedCountsAsRestored() throws Exception {
-        secondAttemptFinds("saved");
+        secondAttemptFindsTheKey().answers(200, "saved", "Content-Type", "text/plain");
 
         assertThat(ashlar(backup("a", SAVED), "restore", "-")).isZero();
 
@@ -90,19 +90,29 @@ class BackupPipesTest {
 
     @Test
     void aKeyThatAnotherClientHasCreatedEndsTheRestore() throws Exception {
-        secondAttemptFinds("other");
+        secondAttemptFindsTheKey().answers(200, "other", "Content-Type", "text/plain");
 
         assertThat(ashlar(backup("a", SAVED), "restore", "-")).isEqualTo(3);
 
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("the key a is there already with another value");
     }
 
-    private void secondAttemptFinds(String value) {
-        store.answers(200, "{\"items\":[],\"cursor\":null}")
+    @Test
+    void aKeyThatCannotBeComparedIsNoReasonToBeginAnew() throws Exception {
+        secondAttemptFindsTheKey().refuses(500, "internal", "the disk has failed");
+
+        assertThat(ashlar(backup("a", SAVED), "restore", "-")).isEqualTo(3);
+
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("the disk has failed", "go on with --resume")
+                .doesNotContain("another value");
+    }
+
+    private FakeStore secondAttemptFindsTheKey() {
+        return store.answers(200, "{\"items\":[],\"cursor\":null}")
                 .answers(200, "{\"above\":1}")
                 .answers(207, "{\"items\":[{\"status\":504,\"code\":\"timeout\"}],\"failed\":1}")
-                .answers(207, "{\"items\":[{\"status\":412,\"code\":\"revision_mismatch\"}],\"failed\":1}")
-                .answers(200, value, "Content-Type", "text/plain");
+                .answers(207, "{\"items\":[{\"status\":412,\"code\":\"revision_mismatch\"}],\"failed\":1}");
     }
 
     @Test

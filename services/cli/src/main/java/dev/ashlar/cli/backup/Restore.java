@@ -19,6 +19,7 @@ import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupItem;
 
@@ -164,6 +165,12 @@ public final class Restore implements AutoCloseable {
 
     private void requireEqual(BackupItem item) throws InterruptedException {
         Answer there = stores.send(Call.get(Paths.key(item.key())));
+        if (!there.ok() && there.status() != NOT_FOUND) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "the key " + item.key() + " cannot be compared: "
+                            + Problem.of(there).getMessage() + " What was restored stays; go on with --resume.");
+        }
         boolean hasExpired = there.status() == NOT_FOUND && item.ttlMs() > 0;
         boolean isEqual = there.ok()
                 && Arrays.equals(there.body(), item.value())
