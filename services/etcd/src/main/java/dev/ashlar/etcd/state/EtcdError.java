@@ -70,7 +70,8 @@ public enum EtcdError {
             "ashlar: a backup is being restored; when it was interrupted, go on with `ashlar restore --resume`"),
     JOINING(
             Code.UNAVAILABLE,
-            "ashlar: the keys of /v1/kv are being added to this keyspace; nothing was changed. Try again in some seconds"),
+            "ashlar: the keys of /v1/kv are being added to this keyspace; nothing was changed. Try again in some seconds."
+                    + " If this lasts, see the log of the leading store"),
     HAS_KEYS(
             Code.FAILED_PRECONDITION,
             "ashlar: the keyspace has other data, which stays as it is; delete the keyspace, or restore into a new cluster"),

@@ -127,7 +127,10 @@ public interface StoreConfig {
     @WithDefault("10000")
     long startAloneAfterMs();
 
-    /** Interval between comparisons of the replicas of a shard, in milliseconds; 0 turns the comparison off. */
+    /**
+     * Shortest interval between comparisons of the replicas of a shard, in milliseconds; 0 turns the comparison off. A
+     * large shard rests as long as its last comparison took.
+     */
     @WithDefault("900000")
     long verifyEveryMs();
 

@@ -19,7 +19,6 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.kv.KeyDifferences;
@@ -46,6 +45,7 @@ class KeysJoin {
     private final Vertx vertx;
     private final LeaderWork work;
     private final Path dataDir;
+    private final long freeBytesMin;
     /** The reason of the last warning, which is not repeated. */
     private String toldReason = "";
 
@@ -54,6 +54,7 @@ class KeysJoin {
         this.vertx = vertx;
         this.work = work;
         this.dataDir = Path.of(config.dataDir());
+        this.freeBytesMin = config.minFreeBytes();
     }
 
     void start() {
@@ -82,12 +83,11 @@ class KeysJoin {
 
     /** A join stores every value again and cannot be undone, so it does not begin on a disk that it would fill. */
     private void requireSpace(Replica replica) throws IOException {
-        boolean hasBegun = replica.kv()
-                .readKeyspace(
-                        Keyspaces.DEFAULT,
-                        keyspace -> keyspace.isJoined() || keyspace.revision() > Keyspace.FIRST_REVISION);
-        if (!hasBegun && FreeSpace.of(dataDir) < replica.kv().fileBytes()) {
-            throw new IOException("the disk has less free space than the keys take, and they would be stored again."
+        boolean hasCopies =
+                replica.kv().readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.isJoined() || keyspace.bytes() > 0);
+        // The copies have each key twice, and compactions need space too.
+        if (!hasCopies && FreeSpace.of(dataDir) < 2 * replica.kv().fileBytes() + freeBytesMin) {
+            throw new IOException("the keys would be stored again, which needs twice their size as free disk space."
                     + " Nothing was changed. Grow the volumes of all stores");
         }
     }
