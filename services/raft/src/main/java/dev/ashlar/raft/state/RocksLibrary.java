@@ -1,7 +1,6 @@
 package dev.ashlar.raft.state;
 
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -9,6 +8,8 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.ashlar.common.disk.FileTree;
 
 /**
  * Loader of RocksDB's shared library. On a JVM, RocksDB unpacks the library into a temporary file of 17 MB, which stays
@@ -38,12 +39,7 @@ final class RocksLibrary {
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
         } finally {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-                for (Path file : files) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(directory);
+            FileTree.delete(directory);
         }
     }
 }
