@@ -19,8 +19,8 @@ MVN = JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --ena
 
 # The stamp is newer than every source when there is nothing to build; it goes when a jar has gone.
 STAMP := target/build.stamp
-JARS := services/cli/target/ashlar.jar services/store/target/quarkus-app/quarkus-run.jar services/coordinator/target/quarkus-app/quarkus-run.jar
-SOURCES := pom.xml $(wildcard services/*/pom.xml) $(shell find services -path '*/src/main/*' -type f)
+JARS := services/tools/cli/target/ashlar.jar services/store/target/quarkus-app/quarkus-run.jar services/coordinator/target/quarkus-app/quarkus-run.jar
+SOURCES := pom.xml $(shell find services -name target -prune -o -type f \( -name pom.xml -o -path '*/src/main/*' \) -print)
 $(if $(filter-out $(wildcard $(JARS)),$(JARS)),$(shell rm -f $(STAMP)))
 
 .PHONY: jdk build test test-modules test-acceptance test-campaigns test-quick test-histories test-contract test-etcd test-etcd-long test-etcd-programs install-client format settings
@@ -29,7 +29,7 @@ jdk:
 	@command -v mvn >/dev/null || bin/get-tools maven || { echo "Maven (mvn) not found. Install 3.8 or later: apt-get install maven, dnf install maven, brew install maven, sdk install maven." >&2; exit 1; }
 
 build: $(STAMP) ## Build the jars and the JVM's caches for a quick start, without tests and quality gates; does nothing when nothing changed
-	@"$(JDK)/bin/java" -XX:TieredStopAtLevel=1 -Dashlar.home="$(CURDIR)" -cp services/launch/target/classes dev.ashlar.launch.StartCacheRecorder
+	@"$(JDK)/bin/java" -XX:TieredStopAtLevel=1 -Dashlar.home="$(CURDIR)" -cp services/tools/launch/target/classes dev.ashlar.launch.StartCacheRecorder
 
 $(STAMP): $(SOURCES) | jdk
 	@echo "Building (the first time Maven fetches its plugins and libraries: some minutes)"
@@ -41,8 +41,8 @@ test: jdk ## Build everything with all quality gates and run its tests, but for 
 
 # Two modules at a time.
 test-modules: jdk ## The first half of `make test`: build all jars, with quality gates and the tests of each module
-	@rm -rf services/*/target/surefire-reports
-	$(MVN) -T2 verify -pl '!services/acceptance'
+	@rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
+	$(MVN) -T2 verify -pl '!services/tests/acceptance'
 	@mkdir -p target && touch $(STAMP)
 
 # Test classes at the same time: their processes wait more than they work.
@@ -50,20 +50,20 @@ FORKS ?= 2
 # No test class of the campaigns and of the native executables begins after this time (seconds since 1970), when it is given.
 UNTIL ?=
 LIMITED = -Dsurefire.runOrder=alphabetical $(if $(UNTIL),-Dashlar.acceptance.until=$(UNTIL))
-ACCEPTANCE = $(MVN) test -pl services/common,services/launch,services/client,services/acceptance -Dsurefire.failIfNoSpecifiedTests=false
+ACCEPTANCE = $(MVN) test -pl services/lib/common,services/tools/launch,services/lib/client,services/tests/acceptance -Dsurefire.failIfNoSpecifiedTests=false
 
 # Both run a part of the test classes: those with the tag campaign break one cluster for minutes.
 test-acceptance: build ## The second half: faults, upgrades, backups and the API of clusters of real processes (FORKS)
-	@rm -rf services/acceptance/target/surefire-reports
+	@rm -rf services/tests/acceptance/target/surefire-reports
 	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -DexcludedGroups=campaign -Dacceptance.forks=$(FORKS)
 
 test-campaigns: build ## Clusters that lose processes, disks and coordinators for minutes, under load (FORKS, UNTIL)
-	@rm -rf services/acceptance/target/surefire-reports
+	@rm -rf services/tests/acceptance/target/surefire-reports
 	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -Dgroups=campaign $(LIMITED) -Dacceptance.forks=$(FORKS)
 
 test-quick: jdk ## Quality gates and tests of one module, with fewer random histories: MODULE=store; without it of all but acceptance
-	@rm -rf services/*/target/surefire-reports
-	$(MVN) -q test $(if $(MODULE),-pl services/$(MODULE) -am -Dtest='dev/ashlar/$(MODULE)/**/*Test',-T2 -pl '!services/acceptance') \
+	@rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
+	$(MVN) -q test $(if $(MODULE),-pl :ashlar-$(MODULE) -am -Dtest='dev/ashlar/$(MODULE)/**/*Test',-T2 -pl '!services/tests/acceptance') \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dsim.histories=500 $(if $(filter raft,$(MODULE)),-Dashlar.sim.seeds=8)
 	@bin/test-summary
 
@@ -75,7 +75,7 @@ HISTORIES_DIR ?= $(shell [ "$$(df -k --output=avail /dev/shm 2>/dev/null | tail 
 
 # Groups whose members change under faults, and twice as many histories of what the coordinators decide.
 test-histories: jdk ## Long campaigns of simulated clusters (HISTORIES, HISTORIES_SEED)
-	$(MVN) -Dquick test -pl services/raft,services/coordinator -am -Dtest=MemberHistoriesTest,SeededHistoriesTest \
+	$(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am -Dtest=MemberHistoriesTest,SeededHistoriesTest \
 	  "-Dtest.jvm.compiler=-XX:+TieredCompilation -Djava.io.tmpdir=$(HISTORIES_DIR)" \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.sim.histories=$(HISTORIES) -Dashlar.sim.seed=$(HISTORIES_SEED) \
 	  -Dsim.histories=$$((2 * $(HISTORIES)))
@@ -85,7 +85,7 @@ EXAMPLES ?= 40
 SEED ?= 25
 
 test-contract: build ## Hold docs/openapi against a cluster with generated requests (needs Python 3.11 and PyPI; EXAMPLES, SEED)
-	@services/acceptance/src/contract/run --examples $(EXAMPLES) --seed $(SEED)
+	@services/tests/acceptance/src/contract/run --examples $(EXAMPLES) --seed $(SEED)
 
 test-etcd: build ## Hold the etcd API against public suites: ETCD_SUITES=PROGRAM, which takes names of suites and ENDPOINT (NATIVE=1)
 	$(ACCEPTANCE) -Dtest=PublicSuitesTest $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) $(if $(NATIVE),-Dashlar.acceptance.native=true)
@@ -97,16 +97,16 @@ test-etcd-programs: build ## Run Kubernetes' API server and Patroni on the etcd 
 	$(ACCEPTANCE) -Dtest=KubernetesGuideTest,PatroniGuideTest $(if $(NATIVE),-Dashlar.acceptance.native=true)
 
 install-client: jdk ## Put the Java client into the local Maven repository, for other projects
-	$(MVN) -q -DskipTests -Dquick -Psources flatten:flatten install -pl services/client -am
+	$(MVN) -q -DskipTests -Dquick -Psources flatten:flatten install -pl services/lib/client -am
 
 format: jdk ## Format the code and sort imports
 	$(MVN) -q -Pmeasure spotless:apply
 
 settings: jdk ## Write the settings of the configuration classes to docs/settings.md
-	$(MVN) -q -Dquick test -pl services/common,services/launch,services/client,services/acceptance -Dtest=SettingsPageTest \
+	$(MVN) -q -Dquick test -pl services/lib/common,services/tools/launch,services/lib/client,services/tests/acceptance -Dtest=SettingsPageTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.settings.write=true
 
-include deploy/deploy.mk
+include bin/deploy.mk
 
 ##@ Benchmarks
 # ETCD=/path/to/etcd, or etcd on the PATH; without one the comparison says so.
@@ -118,14 +118,14 @@ BENCH_ROUNDS ?= 2
 BENCH_TARGETS ?= ashlar-1,native-1,etcd-grpc
 BENCH_ARGS ?=
 BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
-	"$(JDK)/bin/java" -jar $(wildcard services/measure/target/ashlar-measure-*.jar)
+	"$(JDK)/bin/java" -jar $(wildcard services/tools/benchmarks/target/ashlar-measure-*.jar)
 
 .PHONY: measure test-measure
 measure: build
-	@$(MVN) -q -DskipTests -Dquick -Pmeasure package -pl services/measure -am
+	@$(MVN) -q -DskipTests -Dquick -Pmeasure package -pl services/tools/benchmarks -am
 
 test-measure: jdk ## Quality gates and tests of the benchmarks, which the normal build leaves out
-	$(MVN) -q -Pmeasure test -pl services/measure -am -Dtest='dev/ashlar/measure/**/*Test' -Dsurefire.failIfNoSpecifiedTests=false
+	$(MVN) -q -Pmeasure test -pl services/tools/benchmarks -am -Dtest='dev/ashlar/measure/**/*Test' -Dsurefire.failIfNoSpecifiedTests=false
 
 .PHONY: bench-etcd
 
@@ -164,11 +164,11 @@ bench-api: measure ## Transactions, locks and watches beside etcd's, and what to
 	$(BENCH) api --coordinators 1 $(BENCH_ARGS)
 
 .PHONY: bench-operations
-OPERATIONS = services/acceptance/target/acceptance-figures/operations.md
+OPERATIONS = services/tests/acceptance/target/acceptance-figures/operations.md
 
 bench-operations: measure ## Stores come and go under load (docs/operations/stores.md): time to full strength, failed requests, stall
 	@rm -f $(OPERATIONS)
-	$(MVN) -q -Dquick test -pl services/acceptance -am -Dtest=OperationsTest -Dsurefire.failIfNoSpecifiedTests=false \
+	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=OperationsTest -Dsurefire.failIfNoSpecifiedTests=false \
 	  -Dashlar.acceptance.operations=true $(BENCH_ARGS)
 	$(BENCH) publish operations $(OPERATIONS)
 

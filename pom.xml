@@ -9,19 +9,19 @@
   <description>A Raft-replicated key-value store for Kubernetes: versions, plugins and quality gates of all modules.</description>
 
   <modules>
-    <module>services/common</module>
-    <module>services/launch</module>
-    <module>services/raft</module>
-    <module>services/access</module>
-    <module>services/node</module>
-    <module>services/etcd-proto</module>
-    <module>services/etcd</module>
+    <module>services/lib/common</module>
+    <module>services/tools/launch</module>
+    <module>services/lib/raft</module>
+    <module>services/lib/access</module>
+    <module>services/lib/node</module>
+    <module>services/lib/etcd-proto</module>
+    <module>services/lib/etcd</module>
     <module>services/store</module>
     <module>services/coordinator</module>
-    <module>services/client</module>
-    <module>services/bench</module>
-    <module>services/cli</module>
-    <module>services/acceptance</module>
+    <module>services/lib/client</module>
+    <module>services/tools/bench</module>
+    <module>services/tools/cli</module>
+    <module>services/tests/acceptance</module>
   </modules>
 
   <properties>
@@ -306,7 +306,7 @@
     <profile>
       <id>measure</id>
       <modules>
-        <module>services/measure</module>
+        <module>services/tools/benchmarks</module>
       </modules>
     </profile>
     <!-- Quality gates that cost time; -Dquick leaves them out of an inner loop, never out of CI. -->

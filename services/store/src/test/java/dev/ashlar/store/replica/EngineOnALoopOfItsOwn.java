@@ -12,7 +12,7 @@ import dev.ashlar.store.config.StoreMemory;
 
 /**
  * Storage for tests that run in this JVM: the engine shares no thread with the API, as on a machine with many
- * processors, so that a test can block the engine and still send requests. The processes in {@code services/acceptance}
+ * processors, so that a test can block the engine and still send requests. The processes in {@code services/tests/acceptance}
  * have one thread for both on small machines.
  */
 @Alternative

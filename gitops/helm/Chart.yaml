@@ -1,0 +1,8 @@
+apiVersion: v2
+name: ashlar
+description: A small, strongly consistent key-value store, replicated by Raft
+type: application
+# bin/chart writes both
+version: 0.0.0
+appVersion: 0.0.0
+kubeVersion: '>=1.32.0-0'

@@ -1,0 +1,406 @@
+package dev.ashlar.acceptance.commits;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The rollout commands: releases, promotions, rollbacks and scaling are commits, can be repeated, and refuse with a
+ * reason before they change anything.
+ */
+class RolloutCommandsTest {
+    private static final Path ROOT = repositoryRoot();
+
+    @TempDir
+    Path directory;
+
+    private Path clone;
+
+    private record Ended(int code, String text) {}
+
+    @BeforeEach
+    void clonedRepository() throws Exception {
+        clone = directory.resolve("clone");
+        ok(directory, "git", "init", "-q", "--bare", "-b", "main", "origin.git");
+        ok(directory, "git", "clone", "-q", "origin.git", "clone");
+        ok(clone, "git", "checkout", "-q", "-B", "main");
+        identify(clone);
+        copy(ROOT.resolve("gitops"), clone.resolve("gitops"));
+        Path parameters = clone.resolve("gitops/parameters/parameters.yaml");
+        Files.writeString(
+                parameters,
+                Files.readString(parameters).replace("registry: registry.example", "registry: 127.0.0.1:1"));
+        for (String service : List.of("store", "coordinator")) {
+            Path current = current(service);
+            Files.writeString(current, Files.readString(current).replace("../../rolling/", "../../partitioned/"));
+        }
+        ok(clone, "git", "add", "-A");
+        ok(clone, "git", "commit", "-q", "-m", "Begin");
+        ok(clone, "git", "push", "-q", "origin", "main");
+    }
+
+    @Test
+    void releaseStepsDownThePartitionAndRollsBackAsAWhole() throws Exception {
+        String before = overlay();
+        assertThat(rollout("release", "2.0.0").text()).contains("canary store-2");
+        assertThat(overlay()).contains("ashlar/store:2.0.0", "partition: 2");
+        assertThat(rollout("release", "2.0.0").text()).as("again").contains("already is at 2.0.0");
+        rollout("promote");
+        assertThat(overlay()).contains("partition: 1");
+        rollout("promote");
+        assertThat(overlay()).contains("partition: 0");
+        assertThat(rollout("promote").text()).contains("nothing to promote");
+        rollout("rollback");
+        assertThat(overlay()).isEqualTo(before);
+        assertThat(rollout("rollback").text()).contains("rolled back already");
+        assertThat(ok(clone, "git", "rev-parse", "HEAD")).isEqualTo(ok(clone, "git", "rev-parse", "origin/main"));
+    }
+
+    @Test
+    void refusedCommandsChangeNothing() throws Exception {
+        refused("no image tag", "release", "not a tag");
+        refused("3 is the least", "scale", "2");
+        refused("no release of store", "rollback");
+        rollout("release", "2.0.0");
+        refused("a release is under way", "release", "3.0.0");
+        refused("a release is under way", "scale", "5");
+        Path replicas = clone.resolve("gitops/overlays/partitioned/store/replicas.yaml");
+        String committed = Files.readString(replicas);
+        Files.writeString(replicas, committed + "# by hand\n");
+        refused("not committed", "promote");
+        assertThat(replicas).hasContent(committed + "# by hand\n");
+        Files.writeString(replicas, committed);
+        ok(clone, "git", "commit", "-q", "--allow-empty", "-m", "Mine, not yet for others");
+        refused("not of these commands", "promote");
+        ok(clone, "git", "reset", "-q", "--soft", "HEAD~1");
+        ok(directory, "git", "clone", "-q", "-b", "main", "origin.git", "other");
+        Path other = directory.resolve("other");
+        identify(other);
+        ok(other, "git", "commit", "-q", "--allow-empty", "-m", "Be faster");
+        ok(other, "git", "push", "-q", "origin", "main");
+        refused("git pull first", "promote");
+    }
+
+    @Test
+    void switchChangesTheEnvironmentOfBothServicesInOneCommit() throws Exception {
+        String before = ok(clone, "git", "rev-parse", "HEAD");
+
+        rollout("switch", "stopped");
+
+        assertThat(current("store"))
+                .content()
+                .contains("- ../../stopped/store\n")
+                .doesNotContain("partitioned/");
+        assertThat(current("coordinator")).content().contains("- ../../stopped/coordinator\n");
+        assertThat(ok(clone, "git", "rev-parse", "origin/main~1")).isEqualTo(before);
+        assertThat(rollout("switch", "stopped").text()).contains("already is stopped");
+        refused("no version is rolled out", "release", "2.0.0");
+        refused("no environment 'nowhere'", "switch", "nowhere");
+        rollout("switch", "partitioned");
+        rollout("release", "2.0.0");
+        assertThat(overlay()).contains("ashlar/store:2.0.0");
+    }
+
+    /** Installations of an earlier release set the name of their environment in the parameters. */
+    @Test
+    void environmentOfTheParametersIsFollowed() throws Exception {
+        Path parameters = clone.resolve("gitops/parameters/parameters.yaml");
+        Files.writeString(
+                parameters, Files.readString(parameters).replace("environment: current", "environment: rolling"));
+        ok(clone, "git", "commit", "-q", "-a", "-m", "Name the environment as before");
+        ok(clone, "git", "push", "-q", "origin", "main");
+
+        rollout("release", "2.0.0");
+
+        assertThat(clone.resolve("gitops/overlays/rolling/store/version.yaml"))
+                .content()
+                .contains("ashlar/store:2.0.0");
+        refused("follows environment 'rolling'", "switch", "stopped");
+    }
+
+    @Test
+    void argoCdThatCannotBeAskedHoldsUnlessForced() throws Exception {
+        rollout("release", "2.0.0");
+
+        Ended ended = run(clone, Map.of("WAIT", "0", "KUBECTL", "false"), rolloutCommand("promote"));
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).contains("FORCE=1");
+        assertThat(overlay()).contains("partition: 2");
+    }
+
+    @Test
+    void promoteWaitsForThePodsOfTheStepBefore() throws Exception {
+        rollout("release", "2.0.0");
+        Map<String, String> environment =
+                Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString());
+        Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||False|CrashLoopBackOff\n");
+
+        Ended ended = run(clone, environment, rolloutCommand("promote"));
+
+        assertThat(ended.text()).contains("the step before is not done", "store-2: CrashLoopBackOff");
+        assertThat(overlay()).contains("partition: 2");
+        Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||True|\n");
+        assertThat(run(clone, environment, rolloutCommand("promote")).text()).contains("done: store 2.0.0");
+        assertThat(overlay()).contains("partition: 1");
+    }
+
+    @Test
+    void clusterOfItsOwnIsReleasedAlone() throws Exception {
+        String before = overlay();
+        makeCluster("staging");
+        Path staging = clone.resolve("clusters/staging");
+        assertThat(staging.resolve("apps/current/store.yaml"))
+                .content()
+                .contains(
+                        "name: staging-store", "namespace: ashlar-staging", "path: clusters/staging/overlays/current");
+
+        Ended released = run(
+                clone,
+                Map.of("WAIT", "0", "FORCE", "1", "KUBECTL", "false", "CLUSTER", "staging"),
+                rolloutCommand("release", "2.0.0"));
+
+        assertThat(released.code()).as(released.text()).isZero();
+        assertThat(staging.resolve("overlays/partitioned/store/version.yaml"))
+                .content()
+                .contains("ashlar/store:2.0.0");
+        assertThat(overlay()).isEqualTo(before);
+        Ended unknown = run(clone, Map.of("CLUSTER", "nowhere"), rolloutCommand("status"));
+        assertThat(unknown.text()).contains("there is no clusters/nowhere", "clusters/staging");
+    }
+
+    /** A second run brings new manifests; what its users have changed stays. */
+    @Test
+    void clusterTakesOverNewManifestsAndKeepsItsOwn() throws Exception {
+        makeCluster("staging");
+        Path own = clone.resolve("clusters/staging/overlays/partitioned/store/replicas.yaml");
+        Files.writeString(own, Files.readString(own).replace("replicas: 3", "replicas: 7"));
+        Files.writeString(clone.resolve("gitops/base/store/new.yaml"), "namespace: ashlar\n");
+
+        makeCluster("staging");
+
+        assertThat(own).content().contains("replicas: 7");
+        assertThat(clone.resolve("clusters/staging/base/store/new.yaml")).exists();
+        Ended refused = run(clone, Map.of(), "bin/cluster", "No name");
+        assertThat(refused.text()).contains("is no name", "nothing was changed");
+    }
+
+    private void makeCluster(String name) throws Exception {
+        Path script = clone.resolve("bin/cluster");
+        if (!Files.exists(script)) {
+            Files.createDirectories(script.getParent());
+            Files.copy(ROOT.resolve("bin/cluster"), script);
+        }
+        ok(clone, "bin/cluster", name);
+        ok(clone, "git", "add", "-A");
+        ok(clone, "git", "commit", "-q", "-m", "Cluster " + name);
+        ok(clone, "git", "push", "-q", "origin", "main");
+    }
+
+    @Test
+    void scaleIsACommitOfItsOwn() throws Exception {
+        rollout("scale", "5");
+        assertThat(overlay()).contains("replicas: 5");
+        assertThat(ok(clone, "git", "log", "-1", "--format=%s")).isEqualTo("Scale store to 5");
+        assertThat(rollout("scale", "5").text()).contains("already has 5");
+    }
+
+    /** Pods that are removed move their data away first, and the command waits for them. */
+    @Test
+    void scaleInIsOneCommitAndWaitsForThePodsThatGo() throws Exception {
+        rollout("scale", "5");
+        Files.writeString(
+                directory.resolve("pods"), "store-3|2026-01-31T12:00:00Z|True|\nstore-4|2026-01-31T12:00:00Z|True|\n");
+        Map<String, String> environment =
+                Map.of("WAIT", "1", "KUBECTL", fakeKubectl().toString());
+
+        Ended ended = run(clone, environment, rolloutCommand("scale", "3"));
+
+        assertThat(ended.text())
+                .contains("store-3 is stopping, store-4 is stopping", "make scale REPLICAS=3 again waits on");
+        assertThat(ok(clone, "git", "log", "-2", "--format=%s")).isEqualTo("Scale store to 3\nScale store to 5");
+        Files.writeString(directory.resolve("pods"), "");
+        assertThat(run(clone, environment, rolloutCommand("scale", "3")).text()).contains("already has 3", "done: ");
+    }
+
+    /** Regression: the rollout commands failed on macOS, which has another {@code sed -i} and bash 3.2. */
+    @Test
+    void sedOfMacOsWillDo() throws Exception {
+        Path programs = Files.createDirectory(directory.resolve("programs"));
+        Path sed = programs.resolve("sed");
+        Files.writeString(sed, "#!/bin/sh\ncase $1 in -i) exit 1 ;; esac\nPATH=${PATH#*:} exec sed \"$@\"\n");
+        assertThat(sed.toFile().setExecutable(true)).isTrue();
+        Map<String, String> environment =
+                Map.of("WAIT", "0", "FORCE", "1", "KUBECTL", "false", "PATH", programs + ":" + System.getenv("PATH"));
+        Ended ended = run(clone, environment, rolloutCommand("release", "2.0.0"));
+        assertThat(ended.code()).as(ended.text()).isZero();
+        assertThat(overlay()).contains("ashlar/store:2.0.0", "partition: 2");
+    }
+
+    /**
+     * Regression: the rollout commands ran {@code git reset --hard}, and lost or pushed other edits in the checkout.
+     */
+    @Test
+    void otherEditsAreKept() throws Exception {
+        Files.writeString(clone.resolve("gitops/mine"), "staged");
+        ok(clone, "git", "add", "gitops/mine");
+        Path readme = clone.resolve("gitops/parameters/kustomization.yaml");
+        Files.writeString(readme, Files.readString(readme) + "# edited\n");
+        String before = ok(clone, "git", "status", "--porcelain");
+        rollout("release", "2.0.0");
+        rollout("promote");
+        rollout("rollback");
+        assertThat(ok(clone, "git", "status", "--porcelain")).isEqualTo(before);
+        // If the server rejects the push, the command removes its own commit and keeps everything else.
+        Path hook = directory.resolve("origin.git/hooks/update");
+        Files.writeString(hook, "#!/bin/sh\nexit 1\n");
+        assertThat(hook.toFile().setExecutable(true)).isTrue();
+        refused("the commit is taken back", "release", "3.0.0");
+        assertThat(ok(clone, "git", "status", "--porcelain")).isEqualTo(before);
+        assertThat(overlay()).doesNotContain("3.0.0");
+    }
+
+    @Test
+    void interruptedRolloutSaysHowThingsStandAndWhatGoesOn() throws Exception {
+        rollout("release", "2.0.0");
+        Path kubectl = fakeKubectl();
+        Files.writeString(directory.resolve("health"), "Progressing");
+        Process process =
+                start(clone, Map.of("WAIT", "600", "KUBECTL", kubectl.toString()), rolloutCommand("release", "2.0.0"));
+        StringBuilder text = new StringBuilder();
+        BufferedReader lines = process.inputReader(StandardCharsets.UTF_8);
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            text.append(line).append('\n');
+            if (line.contains("Progressing")) {
+                process.toHandle().destroy();
+            }
+        }
+        assertThat(process.waitFor()).isEqualTo(130);
+        assertThat(text.toString()).contains("interrupted: ", "To go on: make release VERSION=2.0.0 again");
+    }
+
+    @Test
+    void commitThatAnInterruptedRunLeftIsPushedAndNoFurtherStepTaken() throws Exception {
+        rollout("release", "2.0.0");
+        rollout("promote");
+        ok(clone, "git", "push", "-q", "--force", "origin", "HEAD~1:main");
+        assertThat(rollout("promote").text()).contains("pushed what an interrupted run left");
+        assertThat(overlay()).contains("partition: 1");
+        assertThat(ok(clone, "git", "rev-parse", "HEAD")).isEqualTo(ok(clone, "git", "rev-parse", "origin/main"));
+    }
+
+    /**
+     * A fake kubectl for a cluster in which Argo CD has always applied the newest commit; health and pods come from the
+     * files with these names.
+     */
+    private Path fakeKubectl() throws IOException {
+        Path kubectl = directory.resolve("kubectl");
+        Files.writeString(directory.resolve("health"), "Healthy");
+        Files.writeString(kubectl, """
+                #!/bin/sh
+                cd '%s'
+                case "$*" in
+                *'get pods'*) cat pods 2> /dev/null ;;
+                *jsonpath*) printf 'Synced|%%s|%%s|Succeeded|' "$(cat health)" "$(git -C clone rev-parse HEAD)" ;;
+                *) echo there ;;
+                esac
+                """.formatted(directory));
+        assertThat(kubectl.toFile().setExecutable(true)).isTrue();
+        return kubectl;
+    }
+
+    private void refused(String reason, String... arguments) throws Exception {
+        String head = ok(clone, "git", "rev-parse", "HEAD");
+        Ended ended = run(clone, Map.of("WAIT", "0", "FORCE", "1", "KUBECTL", "false"), rolloutCommand(arguments));
+        assertThat(ended.text()).contains(reason);
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ok(clone, "git", "rev-parse", "HEAD")).isEqualTo(head);
+    }
+
+    private Ended rollout(String... arguments) throws Exception {
+        Ended ended = run(clone, Map.of("WAIT", "0", "FORCE", "1", "KUBECTL", "false"), rolloutCommand(arguments));
+        assertThat(ended.code()).as(ended.text()).isZero();
+        return ended;
+    }
+
+    private static String[] rolloutCommand(String... arguments) {
+        return Stream.concat(Stream.of(ROOT.resolve("bin/rollout").toString()), Arrays.stream(arguments))
+                .toArray(String[]::new);
+    }
+
+    private Path current(String service) {
+        return clone.resolve("gitops/overlays/current").resolve(service).resolve("kustomization.yaml");
+    }
+
+    /** The files of the overlay, one after the other. */
+    private String overlay() throws IOException {
+        Path store = clone.resolve("gitops/overlays/partitioned/store");
+        return Files.readString(store.resolve("version.yaml"))
+                + Files.readString(store.resolve("rollout.yaml"))
+                + Files.readString(store.resolve("replicas.yaml"));
+    }
+
+    private static void identify(Path repository) throws Exception {
+        ok(repository, "git", "config", "user.name", "test");
+        ok(repository, "git", "config", "user.email", "test@localhost");
+    }
+
+    private static String ok(Path where, String... command) throws Exception {
+        Ended ended = run(where, Map.of(), command);
+        assertThat(ended.code()).as(ended.text()).isZero();
+        return ended.text();
+    }
+
+    private static Ended run(Path where, Map<String, String> environment, String... command) throws Exception {
+        Process process = start(where, environment, command);
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor(2, TimeUnit.MINUTES))
+                .as("%s ends", List.of(command))
+                .isTrue();
+        return new Ended(process.exitValue(), text.strip());
+    }
+
+    private static Process start(Path where, Map<String, String> environment, String... command) throws IOException {
+        ProcessBuilder builder =
+                new ProcessBuilder(List.of(command)).directory(where.toFile()).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("ASHLAR_"));
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> paths = Files.walk(from)) {
+            for (Path path : paths.toList()) {
+                Path target = to.resolve(from.relativize(path).toString());
+                if (Files.isDirectory(path)) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(path, target);
+                }
+            }
+        }
+    }
+
+    static Path repositoryRoot() {
+        Path directory = Path.of("").toAbsolutePath();
+        while (!Files.isDirectory(directory.resolve("gitops"))) {
+            directory = directory.getParent();
+        }
+        return directory;
+    }
+}

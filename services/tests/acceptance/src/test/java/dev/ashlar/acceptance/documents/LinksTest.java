@@ -1,0 +1,71 @@
+package dev.ashlar.acceptance.documents;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** All references of the pages exist: files, headings and classes. */
+class LinksTest {
+    private static final Pattern LINK =
+            Pattern.compile("(?:]\\(|^\\[[^]]+]: )([^)\\s#]*)(?:#([^)\\s]*))?\\)?", Pattern.MULTILINE);
+    private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
+    private static final Pattern CLASS = Pattern.compile("`((?:store|raft)/[a-z]+/[A-Z]\\w+)`");
+
+    @Test
+    void everyLinkLeadsToAFileAndAHeading() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages()) {
+            for (MatchResult link :
+                    LINK.matcher(Files.readString(page)).results().toList()) {
+                if (!link.group(1).contains(":") && !leadsSomewhere(page, link.group(1), link.group(2))) {
+                    broken.add(Repository.ROOT.relativize(page) + ": " + link.group());
+                }
+            }
+        }
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void theClassesOnThePathOfAWriteExist() throws IOException {
+        String page = Files.readString(Repository.ROOT.resolve("docs/architecture.md"));
+        List<String> named =
+                CLASS.matcher(page).results().map(name -> name.group(1)).toList();
+
+        assertThat(named).hasSizeGreaterThan(10).allSatisfy(name -> assertThat(
+                        Repository.files("services", "/src/main/java/dev/ashlar/" + name + ".java"))
+                .as(name)
+                .isNotEmpty());
+    }
+
+    private static List<Path> pages() throws IOException {
+        return Stream.concat(Stream.of(Repository.ROOT.resolve("README.md")), Repository.files("docs", ".md").stream())
+                .toList();
+    }
+
+    private static boolean leadsSomewhere(Path page, String file, String heading) throws IOException {
+        Path target = file.isEmpty() ? page : page.resolveSibling(file);
+        if (!Files.exists(target)) {
+            return false;
+        }
+        return heading == null
+                || HEADING.matcher(Files.readString(target)).results().anyMatch(found -> anchor(found.group(1))
+                        .equals(heading));
+    }
+
+    /** The anchor that GitHub generates for a heading. */
+    private static String anchor(String heading) {
+        return heading.toLowerCase(Locale.ROOT)
+                .replaceAll("[^\\p{L}\\p{N} _-]", "")
+                .replace(' ', '-');
+    }
+}
