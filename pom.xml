@@ -14,7 +14,6 @@
     <module>services/lib/raft</module>
     <module>services/lib/access</module>
     <module>services/lib/node</module>
-    <module>services/lib/etcd-proto</module>
     <module>services/lib/etcd</module>
     <module>services/store</module>
     <module>services/coordinator</module>
@@ -83,11 +82,6 @@
       <dependency>
         <groupId>dev.ashlar</groupId>
         <artifactId>ashlar-access</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.ashlar</groupId>
-        <artifactId>ashlar-etcd-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -8,7 +8,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>ashlar-etcd</artifactId>
-  <description>Keyspaces: their replicated state, and etcd's API in front of it.</description>
+  <description>Keyspaces: their replicated state, etcd's API in front of it, and the generated messages of both.</description>
 
   <dependencies>
     <dependency>
@@ -16,12 +16,12 @@
       <artifactId>ashlar-common</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-etcd-proto</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -47,4 +47,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
+        <version>3.10.2</version>
+        <configuration>
+          <protocVersion>${protobuf.version}</protocVersion>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>generate</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
