@@ -12,8 +12,7 @@
     <module>services/lib/common</module>
     <module>services/tools/launch</module>
     <module>services/lib/raft</module>
-    <module>services/lib/access</module>
-    <module>services/lib/node</module>
+    <module>services/lib/server</module>
     <module>services/lib/etcd</module>
     <module>services/store</module>
     <module>services/coordinator</module>
@@ -76,12 +75,7 @@
       </dependency>
       <dependency>
         <groupId>dev.ashlar</groupId>
-        <artifactId>ashlar-node</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.ashlar</groupId>
-        <artifactId>ashlar-access</artifactId>
+        <artifactId>ashlar-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,11 +25,7 @@
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-node</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-access</artifactId>
+      <artifactId>ashlar-server</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
@@ -69,7 +65,7 @@
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-node</artifactId>
+      <artifactId>ashlar-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -3,8 +3,8 @@
 s3_server=''
 
 s3_up() { # sets S3_URL, S3_KEY_ID, S3_SECRET
-  local jar=services/lib/node/target/tools/s3proxy-jar-with-dependencies.jar address port
-  [ -f "$jar" ] || mvn -q -B -ntp -Dquick generate-test-resources -pl services/lib/node -am || die "no S3Proxy"
+  local jar=services/lib/server/target/tools/s3proxy-jar-with-dependencies.jar address port
+  [ -f "$jar" ] || mvn -q -B -ntp -Dquick generate-test-resources -pl services/lib/server -am || die "no S3Proxy"
   address=$(k get endpoints kubernetes -o 'jsonpath={.subsets[0].addresses[0].ip}') # this machine, as pods see it
   mkdir -p "$work/s3/backups"
   printf '%s\n' "s3proxy.endpoint=http://$address:0" s3proxy.authorization=aws-v4 s3proxy.identity=drill s3proxy.credential=secret \

@@ -7,8 +7,8 @@
     <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
-  <artifactId>ashlar-node</artifactId>
-  <description>What a store and a coordinator have in common as processes: settings, certificates, their stop, and Jobs.</description>
+  <artifactId>ashlar-server</artifactId>
+  <description>What stores and coordinators share: tokens, TLS, overload limits, checks of settings, the safe stop, and Jobs.</description>
 
   <dependencies>
     <dependency>
@@ -16,8 +16,16 @@
       <artifactId>ashlar-common</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-access</artifactId>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-web</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -47,6 +55,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
