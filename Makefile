@@ -29,7 +29,7 @@ jdk:
 	@command -v mvn >/dev/null || bin/get-tools maven || { echo "Maven (mvn) not found. Install 3.8 or later: apt-get install maven, dnf install maven, brew install maven, sdk install maven." >&2; exit 1; }
 
 build: $(STAMP) ## Build the jars and the JVM's caches for a quick start, without tests and quality gates; does nothing when nothing changed
-	@"$(JDK)/bin/java" -XX:TieredStopAtLevel=1 -Dashlar.home="$(CURDIR)" -cp services/tools/launch/target/classes dev.ashlar.launch.StartCacheRecorder
+	@"$(JDK)/bin/java" -XX:TieredStopAtLevel=1 -Dashlar.home="$(CURDIR)" -cp services/tools/cli/target/classes dev.ashlar.launch.StartCacheRecorder
 
 $(STAMP): $(SOURCES) | jdk
 	@echo "Building (the first time Maven fetches its plugins and libraries: some minutes)"
@@ -50,7 +50,7 @@ FORKS ?= 2
 # No test class of the campaigns and of the native executables begins after this time (seconds since 1970), when it is given.
 UNTIL ?=
 LIMITED = -Dsurefire.runOrder=alphabetical $(if $(UNTIL),-Dashlar.acceptance.until=$(UNTIL))
-ACCEPTANCE = $(MVN) test -pl services/lib/common,services/tools/launch,services/lib/client,services/tests/acceptance -Dsurefire.failIfNoSpecifiedTests=false
+ACCEPTANCE = $(MVN) test -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false
 
 # Both run a part of the test classes: those with the tag campaign break one cluster for minutes.
 test-acceptance: build ## The second half: faults, upgrades, backups and the API of clusters of real processes (FORKS)
@@ -61,9 +61,18 @@ test-campaigns: build ## Clusters that lose processes, disks and coordinators fo
 	@rm -rf services/tests/acceptance/target/surefire-reports
 	$(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -Dgroups=campaign $(LIMITED) -Dacceptance.forks=$(FORKS)
 
+# MODULE is a module, or one of the packages that share a module.
+MODULE_OF_access := server
+MODULE_OF_node := server
+MODULE_OF_launch := cli
+MODULE_OF_bench := cli
+MODULE_OF_etcd-proto := etcd
+TESTS_OF_server := dev/ashlar/access/**/*Test,dev/ashlar/node/**/*Test
+TESTS_OF_cli := dev/ashlar/cli/**/*Test,dev/ashlar/launch/**/*Test,dev/ashlar/bench/**/*Test
+
 test-quick: jdk ## Quality gates and tests of one module, with fewer random histories: MODULE=store; without it of all but acceptance
 	@rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
-	$(MVN) -q test $(if $(MODULE),-pl :ashlar-$(MODULE) -am -Dtest='dev/ashlar/$(MODULE)/**/*Test',-T2 -pl '!services/tests/acceptance') \
+	$(MVN) -q test $(if $(MODULE),-pl :ashlar-$(or $(MODULE_OF_$(MODULE)),$(MODULE)) -am -Dtest='$(or $(TESTS_OF_$(MODULE)),dev/ashlar/$(MODULE)/**/*Test)',-T2 -pl '!services/tests/acceptance') \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dsim.histories=500 $(if $(filter raft,$(MODULE)),-Dashlar.sim.seeds=8)
 	@bin/test-summary
 
@@ -103,7 +112,7 @@ format: jdk ## Format the code and sort imports
 	$(MVN) -q -Pmeasure spotless:apply
 
 settings: jdk ## Write the settings of the configuration classes to docs/settings.md
-	$(MVN) -q -Dquick test -pl services/lib/common,services/tools/launch,services/lib/client,services/tests/acceptance -Dtest=SettingsPageTest \
+	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=SettingsPageTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.settings.write=true
 
 include bin/deploy.mk

@@ -10,14 +10,12 @@
 
   <modules>
     <module>services/lib/common</module>
-    <module>services/tools/launch</module>
     <module>services/lib/raft</module>
     <module>services/lib/server</module>
     <module>services/lib/etcd</module>
     <module>services/store</module>
     <module>services/coordinator</module>
     <module>services/lib/client</module>
-    <module>services/tools/bench</module>
     <module>services/tools/cli</module>
     <module>services/tests/acceptance</module>
   </modules>
@@ -65,7 +63,7 @@
       </dependency>
       <dependency>
         <groupId>dev.ashlar</groupId>
-        <artifactId>ashlar-launch</artifactId>
+        <artifactId>ashlar-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -81,11 +79,6 @@
       <dependency>
         <groupId>dev.ashlar</groupId>
         <artifactId>ashlar-etcd</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>dev.ashlar</groupId>
-        <artifactId>ashlar-bench</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -54,7 +54,7 @@ $(if $(and $(word 2,$(wildcard $(NATIVE_LIBRARIES))),$(word 2,$(wildcard service
 
 manifests: jdk ## Write the generated Kubernetes manifests to gitops/base
 	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am
-	$(MVN) -q -Dquick test -pl services/lib/common,services/tools/launch,services/lib/client,services/tests/acceptance -Dtest=ManifestDriftTest -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.manifests.write=true
+	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=ManifestDriftTest -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.manifests.write=true
 
 images: jdk $(if $(NATIVE),$(NATIVE_STAMP)) ## Build and push both images (REGISTRY, TAG, NATIVE=1, PLAIN_HTTP=true, BASE_JVM_IMAGE, BASE_NATIVE_IMAGE)
 ifneq ($(NATIVE),)
@@ -88,7 +88,7 @@ keyspace: ## NAME=team-a: one more etcd in this cluster (QUOTA=2GiB, RATE=500, C
 
 # The command line has a stamp of its own: a change there builds no service again.
 NATIVE_CLI := services/tools/cli/target/ashlar
-CLI_MODULES := services/tools/cli services/tools/bench services/tools/launch services/lib/client services/lib/common
+CLI_MODULES := services/tools/cli services/lib/client services/lib/common
 CLI_SOURCES := pom.xml $(CLI_MODULES:%=%/pom.xml) $(shell find $(CLI_MODULES:%=%/src/main) -type f)
 $(NATIVE_CLI): $(CLI_SOURCES) bin/native | $(STAMP)
 	JAVA_HOME="$(JDK)" bin/native cli $(if $(NATIVE_LEVEL),-O$(NATIVE_LEVEL))

@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-launch</artifactId>
+      <artifactId>ashlar-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>

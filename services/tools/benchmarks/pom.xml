@@ -21,11 +21,7 @@
     </dependency>
     <dependency>
       <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-launch</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-bench</artifactId>
+      <artifactId>ashlar-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

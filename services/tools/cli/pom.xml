@@ -8,7 +8,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>ashlar-cli</artifactId>
-  <description>The ashlar command.</description>
+  <description>The ashlar command, with its load generator and the launcher of local clusters.</description>
 
   <dependencies>
     <dependency>
@@ -20,20 +20,16 @@
       <artifactId>ashlar-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-launch</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.ashlar</groupId>
-      <artifactId>ashlar-bench</artifactId>
-    </dependency>
-    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
