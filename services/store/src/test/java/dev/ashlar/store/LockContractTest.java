@@ -27,8 +27,8 @@ import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.routing.Feed;
-import dev.ashlar.store.routing.Listener;
+import dev.ashlar.store.watch.Feed;
+import dev.ashlar.store.watch.Listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -23,7 +23,7 @@ import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.http.AccessRoute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -35,8 +35,8 @@ import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.http.Bodies;
+import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.replica.Replica;
 
 /**

@@ -18,8 +18,8 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
 import dev.ashlar.etcd.proto.KeyspaceState;
-import dev.ashlar.store.api.AccessRoute;
-import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.http.AccessRoute;
+import dev.ashlar.store.http.RouteSupport;
 
 /**
  * {@code /v1/keyspaces}: lists the keyspaces of etcd's API, creates and deletes them, and sets their limits. Every request

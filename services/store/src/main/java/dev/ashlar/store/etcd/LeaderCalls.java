@@ -38,12 +38,12 @@ import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.store.forward.Forwarded;
+import dev.ashlar.store.forward.Forwarder;
+import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
-import dev.ashlar.store.routing.Forwarded;
-import dev.ashlar.store.routing.Forwarder;
-import dev.ashlar.store.routing.LeaderWait;
 
 /**
  * Requests for the store that leads the keyspaces. On event loops.

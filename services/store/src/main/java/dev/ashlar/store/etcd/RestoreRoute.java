@@ -18,8 +18,8 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.http.Bodies;
+import dev.ashlar.store.http.RouteSupport;
 
 /**
  * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, in the order of the

@@ -19,7 +19,7 @@ import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.store.api.stream.ShardExport;
+import dev.ashlar.store.backup.ShardExport;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;

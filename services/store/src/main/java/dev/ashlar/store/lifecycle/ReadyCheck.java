@@ -9,7 +9,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
-import dev.ashlar.store.api.ConnectionDrain;
+import dev.ashlar.store.http.ConnectionDrain;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.membership.ReadyState;

@@ -13,7 +13,7 @@ import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.NameCache;
 import dev.ashlar.node.job.JobCommand;
 import dev.ashlar.node.stop.BeforeShutdown;
-import dev.ashlar.store.api.stream.RecoverCommand;
+import dev.ashlar.store.backup.RecoverCommand;
 
 /**
  * Entry point of the store process. The API and the health checks answer from the start; {@link StoreNode} does the

@@ -1,0 +1,125 @@
+package dev.ashlar.store.forward;
+
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientRequest;
+
+/**
+ * Requests of one event loop that other stores have not answered yet.
+ *
+ * <p>A store that is cut off or hangs answers nothing, while its connections look alive. Once its shard has another
+ * leader, the store can only answer with what was decided before. It has {@link #GRACE_MS} to do so. Then the answer
+ * counts as lost, and the connection is closed. A leader that hands over in order answers far sooner.
+ *
+ * <p>Not thread-safe: each event loop has an instance. No timer runs while no answer is awaited.
+ */
+final class AwaitedAnswers {
+    private static final long CHECK_INTERVAL_MS = 100;
+
+    /**
+     * Number of checks before an answer counts as lost. On an overloaded machine the checks are rarer, and the wait is
+     * longer.
+     */
+    private static final int CHECKS_MAX = 4;
+
+    /** Minimum time that a store has to answer after its shard has got another leader, in milliseconds. */
+    static final long GRACE_MS = CHECKS_MAX * CHECK_INTERVAL_MS;
+
+    /** Time without a sign of life, in nanoseconds, after which a store counts as silent. */
+    private static final long SILENT_NANOS = 1_000_000_000;
+
+    private final Vertx vertx;
+    private final Leaders leaders;
+    private final Set<Awaited> awaited = new LinkedHashSet<>();
+    /** Time of the last answer of each store. */
+    private final Map<String, Long> answeredNanos = new HashMap<>();
+    /** Time of the last failed connection to each store. */
+    private final Map<String, Long> unreachableNanos = new HashMap<>();
+
+    private boolean scheduled;
+
+    AwaitedAnswers(Vertx vertx, Leaders leaders) {
+        this.vertx = vertx;
+        this.leaders = leaders;
+    }
+
+    /** Adds a request, which stays until {@link #done}. */
+    Awaited add(HttpClientRequest request, int shard, String address) {
+        Awaited added = new Awaited(request, shard, address, leaders.node(shard));
+        awaited.add(added);
+        scheduleCheck();
+        return added;
+    }
+
+    /** Removes a request, which was answered or has failed. */
+    void done(Awaited one, boolean answered) {
+        awaited.remove(one);
+        if (answered) {
+            answeredNanos.put(one.address, System.nanoTime());
+            unreachableNanos.remove(one.address);
+        }
+    }
+
+    void unreachable(String address) {
+        unreachableNanos.put(address, System.nanoTime());
+    }
+
+    /**
+     * Whether a store seems to be down or to stand still: it could not be reached a moment ago, or has answered nothing since
+     * a request that waits for long.
+     */
+    boolean isSilent(String address) {
+        long nowNanos = System.nanoTime();
+        Long unreachable = unreachableNanos.get(address);
+        if (unreachable != null && nowNanos - unreachable < SILENT_NANOS) {
+            return true;
+        }
+        Long answered = answeredNanos.get(address);
+        return awaited.stream()
+                .takeWhile(one -> nowNanos - one.sentNanos > SILENT_NANOS)
+                .anyMatch(one -> one.address.equals(address) && (answered == null || answered - one.sentNanos < 0));
+    }
+
+    private void scheduleCheck() {
+        if (!scheduled && !awaited.isEmpty()) {
+            scheduled = true;
+            vertx.setTimer(CHECK_INTERVAL_MS, now -> check());
+        }
+    }
+
+    private void check() {
+        scheduled = false;
+        for (Awaited one : List.copyOf(awaited)) {
+            if (!leaders.hasMovedFrom(one.shard, one.address, one.leaderBefore)) {
+                one.checks = 0;
+            } else if (++one.checks > CHECKS_MAX) {
+                awaited.remove(one);
+                one.request.reset();
+            }
+        }
+        scheduleCheck();
+    }
+
+    /** Request without an answer; compared by identity. */
+    static final class Awaited {
+        private final HttpClientRequest request;
+        private final int shard;
+        private final String address;
+        private final String leaderBefore;
+        private final long sentNanos = System.nanoTime();
+        /** Number of checks since the shard has another leader. */
+        private int checks;
+
+        private Awaited(HttpClientRequest request, int shard, String address, String leaderBefore) {
+            this.request = request;
+            this.shard = shard;
+            this.address = address;
+            this.leaderBefore = leaderBefore;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.ashlar.store.forward;
+
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+
+/** Result of a request that was sent to another store. */
+public sealed interface Forwarded {
+    /** The store answered. */
+    record Answered(int status, MultiMap headers, Buffer body) implements Forwarded {}
+
+    /** No byte was sent, since there was no connection. */
+    record NotSent(String reason) implements Forwarded {}
+
+    /** The request was sent, or may have been, and no answer came. */
+    record Lost(String reason) implements Forwarded {}
+}

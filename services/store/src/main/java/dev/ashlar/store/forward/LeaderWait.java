@@ -1,0 +1,62 @@
+package dev.ashlar.store.forward;
+
+import io.vertx.core.Vertx;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+
+/**
+ * Wait of one request for a shard without a leader. An election, or a leadership that moves to another store, costs the
+ * request some time but not its answer (S6). The wait begins when the request finds no leader for the first time.
+ * Belongs to one event loop.
+ */
+public final class LeaderWait {
+    private static final long PAUSE_MS_MIN = 10;
+    private static final long PAUSE_MS_MAX = 250;
+
+    private final Vertx vertx;
+    private final long waitMsMax;
+    private long sinceNanos;
+    private boolean begun;
+
+    /** Creates a wait of at most {@link Limits#LEADER_WAIT_MS}. */
+    public LeaderWait(Vertx vertx) {
+        this(vertx, Limits.LEADER_WAIT_MS);
+    }
+
+    public LeaderWait(Vertx vertx, long waitMsMax) {
+        this.vertx = vertx;
+        this.waitMsMax = waitMsMax;
+    }
+
+    /**
+     * Error for a request that has waited long enough, and for a forwarded request that reaches a store that does not
+     * lead.
+     */
+    public static ApiException noLeader(int shard, String why) {
+        return new ApiException(
+                ErrorCode.NO_LEADER,
+                "shard " + shard + " has no leader that can be reached: " + why + ". Nothing was changed",
+                1_000);
+    }
+
+    /**
+     * Runs a task on the event loop after a pause that grows with each retry.
+     *
+     * @return false when the request has waited as long as it may; the task then does not run
+     */
+    public boolean retry(Runnable task) {
+        long nowNanos = System.nanoTime();
+        if (!begun) {
+            begun = true;
+            sinceNanos = nowNanos;
+        }
+        long waitedMs = (nowNanos - sinceNanos) / 1_000_000;
+        if (waitedMs >= waitMsMax) {
+            return false;
+        }
+        vertx.setTimer(Math.clamp(waitedMs / 2, PAUSE_MS_MIN, PAUSE_MS_MAX), timer -> task.run());
+        return true;
+    }
+}

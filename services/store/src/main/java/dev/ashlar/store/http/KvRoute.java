@@ -1,0 +1,194 @@
+package dev.ashlar.store.http;
+
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+import org.jboss.logging.Logger;
+
+import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.load.Admission;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.query.PercentDecoder;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.kv.ContentTypes;
+import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.watch.Feed;
+
+/**
+ * {@code /v1/kv/{key}}: every request for a key that {@link PlainRequests} has not answered. Only the access filter and the admission run before it.
+ *
+ * <ol>
+ *   <li>Key: what follows {@code /v1/kv/} in the request line as it came; the normalized path would fold {@code //} and
+ *       {@code ..}, which are parts of keys like any other.
+ *   <li>Refuse what is not valid, before the body is read.
+ *   <li>Read the body, bounded; then {@link Writes} or {@link Reads}.
+ * </ol>
+ */
+@Singleton
+public class KvRoute {
+    private static final Logger LOG = Logger.getLogger(KvRoute.class);
+    static final String PREFIX = "/v1/kv/";
+    private static final Set<String> PUT_PARAMETERS = Set.of("ttl");
+
+    private final Vertx vertx;
+    private final ClusterMap map;
+    private final Reads reads;
+    private final Writes writes;
+    private final RequestMetrics metrics;
+    private final BodyReader bodies;
+    private final Feed feed;
+    private final ConnectionDrain connectionDrain;
+    private final AccessRoute access;
+    private final WriteDeadlines deadlines;
+
+    @Inject
+    KvRoute(
+            Vertx vertx,
+            ClusterMap map,
+            Reads reads,
+            Writes writes,
+            RequestMetrics metrics,
+            Bodies bodies,
+            Feed feed,
+            ConnectionDrain connectionDrain,
+            AccessRoute access,
+            WriteDeadlines deadlines) {
+        this.connectionDrain = connectionDrain;
+        this.access = access;
+        this.deadlines = deadlines;
+        this.vertx = vertx;
+        this.map = map;
+        this.reads = reads;
+        this.writes = writes;
+        this.metrics = metrics;
+        this.bodies = bodies.values();
+        this.feed = feed;
+    }
+
+    void register(@Observes Router router) {
+        router.route().order(Admission.ORDER + 1).handler(this::handle);
+    }
+
+    private void handle(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        if (connectionDrain.asked()) {
+            request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
+        String path = request.path();
+        if (path != null) {
+            metrics.follow(routing, path);
+        }
+        if (path == null || !path.startsWith(PREFIX)) {
+            routing.next();
+            return;
+        }
+        try {
+            dispatch(request, path);
+        } catch (ApiException refused) {
+            bodies.refuse(request, problem -> ProblemAnswer.send(request, problem), refused);
+        } catch (RuntimeException bug) {
+            LOG.errorf(bug, "%s %s", request.method(), path);
+            bodies.refuse(
+                    request,
+                    problem -> ProblemAnswer.send(request, problem),
+                    new ApiException(ErrorCode.INTERNAL, "the request failed; see the log of the store"));
+        }
+    }
+
+    private void dispatch(HttpServerRequest request, String path) {
+        HttpMethod method = request.method();
+        boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
+        if (!read && !method.equals(HttpMethod.PUT) && !method.equals(HttpMethod.DELETE)) {
+            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, PUT, DELETE");
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not a method of a key");
+        }
+        String key = key(path);
+        int shards = map.shards();
+        if (shards == 0) {
+            throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);
+        }
+        Context context = vertx.getOrCreateContext();
+        Exchange exchange = new Exchange(request, context, key, ShardHash.shardOf(key, shards));
+        if (!read) {
+            exchange.fence().ifPresent(fence -> Fences.check(fence, exchange.shard(), shards));
+        }
+        Conditions conditions = Conditions.of(request);
+        if (read) {
+            ReadOptions options = ReadOptions.parse(request.query(), conditions);
+            deadlines.add(exchange, System.nanoTime());
+            if (options.waitMs() > 0 && !exchange.isForwarded()) {
+                wait(exchange, context, options);
+            } else {
+                reads.read(exchange, options);
+            }
+        } else if (!conditions.areSimple() && exchange.idempotencyKey().isPresent()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "with an Idempotency-Key a write takes one condition: If-Match with one ETag or *, or If-None-Match: *");
+        } else if (method.equals(HttpMethod.PUT)) {
+            put(exchange, conditions.precondition());
+        } else {
+            delete(exchange, conditions.precondition());
+        }
+    }
+
+    private void wait(Exchange exchange, Context context, ReadOptions options) {
+        WaitingRead.start(vertx, context, feed, exchange, options, first -> reads.read(first, options), next -> {
+            deadlines.add(next, System.nanoTime());
+            // The token may have gone while it waited.
+            access.refusalNow(next.request(), next.request().path())
+                    .ifPresentOrElse(next::fail, () -> reads.read(next, options));
+        });
+    }
+
+    private void put(Exchange exchange, Precondition precondition) {
+        HttpServerRequest request = exchange.request();
+        long ttlMs = QueryString.parse(request.query(), PUT_PARAMETERS)
+                .durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
+        String given = request.getHeader(HttpHeaders.CONTENT_TYPE);
+        String contentType = given == null ? ContentTypes.DEFAULT : given;
+        // Everything but the value is checked before the value is read.
+        KvCommand.Put empty = new KvCommand.Put(exchange.key(), new byte[0], contentType, precondition, ttlMs);
+        bodies.read(
+                request,
+                value -> {
+                    deadlines.add(exchange, System.nanoTime());
+                    writes.write(
+                            exchange, new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs), value);
+                },
+                exchange::fail);
+    }
+
+    private void delete(Exchange exchange, Precondition precondition) {
+        QueryString.parse(exchange.request().query(), Set.of());
+        KvCommand command = new KvCommand.Delete(exchange.key(), precondition);
+        deadlines.add(exchange, System.nanoTime());
+        writes.write(exchange, command, null);
+    }
+
+    /** The key in a path. Throws an {@link ApiException} when it is not valid. */
+    static String key(String path) {
+        // Each byte of a key takes at most three characters here.
+        if (path.length() - PREFIX.length() > 3 * Limits.KEY_BYTES_MAX) {
+            throw new ApiException(ErrorCode.KEY_TOO_LONG, "the key has more than " + Limits.KEY_BYTES_MAX + " bytes");
+        }
+        String key = PercentDecoder.decode(path.substring(PREFIX.length()), false, "the key");
+        Keys.check(key);
+        return key;
+    }
+}

@@ -1,0 +1,84 @@
+package dev.ashlar.store.http;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import jakarta.inject.Singleton;
+
+import dev.ashlar.common.cluster.StoreLoad;
+
+/**
+ * Requests of the last seconds: how many a second, and how quickly they were answered. Event loops add to it, and each
+ * heartbeat reads it.
+ */
+@Singleton
+public class RecentLoad {
+    private static final int SAMPLES_MAX = 10;
+    /** Upper bounds of the times that are told apart, in milliseconds. */
+    private static final long[] WITHIN_MS = {1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 60_000};
+
+    private record Sample(long nanos, long reads, long writes, long failed, long[] within) {}
+
+    private final LongAdder reads = new LongAdder();
+    private final LongAdder writes = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final LongAdder[] within =
+            Stream.generate(LongAdder::new).limit(WITHIN_MS.length).toArray(LongAdder[]::new);
+    private final Deque<Sample> samples = new ArrayDeque<>();
+
+    /** Counts an answer. */
+    void add(boolean read, boolean isFailed, long nanos) {
+        (read ? reads : writes).increment();
+        if (isFailed) {
+            failed.increment();
+        }
+        int time = 0;
+        while (time < WITHIN_MS.length - 1 && nanos > WITHIN_MS[time] * 1_000_000) {
+            time++;
+        }
+        within[time].increment();
+    }
+
+    /** The load since the oldest of the last ten calls. */
+    public synchronized StoreLoad now() {
+        return at(System.nanoTime());
+    }
+
+    synchronized StoreLoad at(long nanos) {
+        Sample last = new Sample(
+                nanos,
+                reads.sum(),
+                writes.sum(),
+                failed.sum(),
+                Arrays.stream(within).mapToLong(LongAdder::sum).toArray());
+        samples.addLast(last);
+        if (samples.size() > SAMPLES_MAX) {
+            samples.removeFirst();
+        }
+        Sample first = samples.getFirst();
+        double seconds = (last.nanos() - first.nanos()) / 1e9;
+        return new StoreLoad(
+                perSecond(last.reads() - first.reads(), seconds),
+                perSecond(last.writes() - first.writes(), seconds),
+                perSecond(last.failed() - first.failed(), seconds),
+                p99Ms(first, last));
+    }
+
+    private static double perSecond(long count, double seconds) {
+        return seconds <= 0 ? 0 : Math.round(10 * count / seconds) / 10.0;
+    }
+
+    private static long p99Ms(Sample first, Sample last) {
+        long all = last.reads() + last.writes() - first.reads() - first.writes();
+        long slower = all;
+        for (int time = 0; time < WITHIN_MS.length && all > 0; time++) {
+            slower -= last.within()[time] - first.within()[time];
+            if (slower * 100 <= all) {
+                return WITHIN_MS[time];
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,201 @@
+package dev.ashlar.store.http;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The head of a request of HTTP/1.1, as far as the {@link Shortcut} needs it. The parser takes only the strictest form, of which
+ * every other parser finds the same end.
+ *
+ * @param bytes length of the head with its empty line
+ * @param authorization value of that header; empty without it
+ * @param contentType value of that header; empty without it
+ * @param isPlain whether the request has one host, and no header that could change its meaning
+ */
+record RequestHead(
+        String method,
+        String target,
+        int bytes,
+        int bodyBytes,
+        Optional<String> authorization,
+        Optional<String> contentType,
+        boolean isPlain) {
+    static final int BYTES_MAX = 4 << 10;
+
+    private static final String VERSION = " HTTP/1.1";
+    private static final int LENGTH_DIGITS_MAX = 9;
+
+    /** What the first bytes of a request are. */
+    sealed interface Parsed {}
+
+    record Whole(RequestHead head) implements Parsed {}
+
+    enum NoHead implements Parsed {
+        /** More bytes may make it one. */
+        INCOMPLETE,
+        /** Only a full parser can tell where the request ends, or whether the connection goes on. */
+        UNUSUAL
+    }
+
+    static Parsed parse(byte[] bytes, int length) {
+        return new Parser(bytes, length).head();
+    }
+
+    /** Reader of one head. */
+    private static final class Parser {
+        private final byte[] in;
+        private final int length;
+        private int hosts;
+        private int bodyBytes = -1;
+        private Optional<String> authorization = Optional.empty();
+        private Optional<String> contentType = Optional.empty();
+        private boolean isPlain = true;
+
+        Parser(byte[] in, int length) {
+            this.in = in;
+            this.length = length;
+        }
+
+        Parsed head() {
+            int firstEnd = -1;
+            for (int from = 0; ; ) {
+                int end = from;
+                while (end < length && in[end] >= ' ' && in[end] <= '~') {
+                    end++;
+                }
+                if (end < length && in[end] != '\r') {
+                    return NoHead.UNUSUAL;
+                }
+                if (end + 1 >= length) {
+                    return length < BYTES_MAX ? NoHead.INCOMPLETE : NoHead.UNUSUAL;
+                }
+                if (in[end + 1] != '\n') {
+                    return NoHead.UNUSUAL;
+                }
+                if (firstEnd < 0) {
+                    firstEnd = end;
+                    if (!isRequestLine(end)) {
+                        return NoHead.UNUSUAL;
+                    }
+                } else if (end == from) {
+                    return whole(firstEnd, end + 2);
+                } else if (!header(from, end)) {
+                    return NoHead.UNUSUAL;
+                }
+                from = end + 2;
+            }
+        }
+
+        private boolean isRequestLine(int end) {
+            int space = find(' ', 0, end);
+            int version = end - VERSION.length();
+            return space > 0
+                    && space + 1 < version
+                    && find(' ', space + 1, end) == version
+                    && text(version, end).equals(VERSION);
+        }
+
+        private Whole whole(int firstEnd, int bytes) {
+            int space = find(' ', 0, firstEnd);
+            return new Whole(new RequestHead(
+                    text(0, space),
+                    text(space + 1, firstEnd - VERSION.length()),
+                    bytes,
+                    Math.max(0, bodyBytes),
+                    authorization,
+                    contentType,
+                    isPlain && hosts == 1));
+        }
+
+        /** Returns false for an unusual header. */
+        private boolean header(int from, int end) {
+            int colon = from;
+            while (colon < end && isNameCharacter(in[colon])) {
+                colon++;
+            }
+            if (colon == from || colon == end || in[colon] != ':') {
+                return false;
+            }
+            int value = colon + 1;
+            int valueEnd = end;
+            while (value < valueEnd && in[value] == ' ') {
+                value++;
+            }
+            while (value < valueEnd && in[valueEnd - 1] == ' ') {
+                valueEnd--;
+            }
+            return header(from, colon, value, valueEnd);
+        }
+
+        private boolean header(int from, int colon, int value, int end) {
+            if (is("host", from, colon)) {
+                hosts++;
+                isPlain &= isHost(value, end);
+            } else if (is("content-length", from, colon)) {
+                boolean isFirst = bodyBytes < 0;
+                bodyBytes = number(value, end);
+                return isFirst && bodyBytes >= 0;
+            } else if (is("content-type", from, colon)) {
+                isPlain &= contentType.isEmpty();
+                contentType = Optional.of(text(value, end));
+            } else if (is("authorization", from, colon)) {
+                isPlain &= authorization.isEmpty();
+                authorization = Optional.of(text(value, end));
+            } else if (is("connection", from, colon)) {
+                return is("keep-alive", value, end);
+            } else if (is("transfer-encoding", from, colon)
+                    || is("expect", from, colon)
+                    || is("upgrade", from, colon)) {
+                return false;
+            } else {
+                isPlain &= is("user-agent", from, colon)
+                        || is("accept", from, colon)
+                        || is("accept-encoding", from, colon);
+            }
+            return true;
+        }
+
+        private boolean isHost(int from, int end) {
+            int name = from;
+            while (name < end && (isNameCharacter(in[name]) || in[name] == '.')) {
+                name++;
+            }
+            int port = name == end ? 0 : in[name] == ':' ? number(name + 1, end) : -1;
+            return name > from && port >= 0 && port <= 0xffff;
+        }
+
+        /** The number in some digits; -1 for anything else. */
+        private int number(int from, int end) {
+            int number = end == from || end - from > LENGTH_DIGITS_MAX ? -1 : 0;
+            for (int i = from; i < end && number >= 0; i++) {
+                number = in[i] >= '0' && in[i] <= '9' ? 10 * number + in[i] - '0' : -1;
+            }
+            return number;
+        }
+
+        private static boolean isNameCharacter(byte c) {
+            return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+        }
+
+        private boolean is(String lowerCase, int from, int end) {
+            boolean same = end - from == lowerCase.length();
+            for (int i = from; same && i < end; i++) {
+                same = (in[i] >= 'A' && in[i] <= 'Z' ? in[i] - 'A' + 'a' : in[i]) == lowerCase.charAt(i - from);
+            }
+            return same;
+        }
+
+        private int find(char wanted, int from, int end) {
+            for (int i = from; i < end; i++) {
+                if (in[i] == wanted) {
+                    return i;
+                }
+            }
+            return -1;
+        }
+
+        private String text(int from, int end) {
+            return new String(in, from, end - from, StandardCharsets.ISO_8859_1);
+        }
+    }
+}

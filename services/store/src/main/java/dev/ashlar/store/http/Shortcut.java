@@ -1,0 +1,278 @@
+package dev.ashlar.store.http;
+
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.timeout.IdleStateHandler;
+
+/**
+ * Handler in front of a connection's HTTP decoder that offers plain requests to {@link PlainRequests}. Decoder, server and router
+ * cost more than a read itself (ADR 016).
+ *
+ * <ol>
+ *   <li>It finds where each request ends. A request that is not taken, or is given back, goes on to the decoder unchanged.
+ *   <li>It offers a request only while no other one is under way, so answers keep their order.
+ *   <li>It leaves the connection for good at an {@linkplain RequestHead.NoHead#UNUSUAL unusual} request, and at a client that sends
+ *       a request before it has read the last answer.
+ * </ol>
+ *
+ * <p>Belongs to the event loop of its connection.
+ */
+final class Shortcut extends ChannelInboundHandlerAdapter {
+    /** Limit for the body of an offered request. It is outside of the budget for values that are being received. */
+    static final int BODY_BYTES_MAX = 4 << 10;
+    /** Time for which a body may follow its head. The decoder gets a slower one, and the limits for that apply. */
+    static final long BODY_WAIT_MS = 20;
+
+    /** Names of Vert.x's handlers. */
+    private static final String DECODER = "httpDecoder";
+
+    private static final String ENCODER = "httpEncoder";
+    private static final String IDLE = "idle";
+
+    /** Who may answer a request without the decoder. */
+    interface Taker {
+        /** Whether to wait for the body of a request, and to {@link #take} it. */
+        boolean wants(RequestHead head);
+
+        /** Calls one method of the reply exactly once, on the event loop: at once or later. */
+        void take(Channel channel, RequestHead head, byte[] body, Reply reply);
+    }
+
+    /** Outcome of a request that was taken. */
+    interface Reply {
+        void answer(byte[] head, byte[] body);
+
+        /** Nothing was changed, and the request shall take the usual way. */
+        void giveBack();
+    }
+
+    private final Taker taker;
+    private final Runnable requestRead;
+    private ChannelHandlerContext context;
+    /** Bytes that have come and were not handed on. They begin with a request, unless {@link #bodyLeft} is above 0. */
+    private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+    /** Bytes of the present request that are still to be handed to the decoder. */
+    private long bodyLeft;
+
+    private Optional<Future<?>> bodyWait = Optional.empty();
+    private boolean isTaken;
+    private boolean isPaused;
+    private boolean isAtDecoder;
+    private boolean hasLeft;
+
+    private Shortcut(Taker taker, Runnable requestRead) {
+        this.taker = taker;
+        this.requestRead = requestRead;
+    }
+
+    /**
+     * Adds a shortcut to a connection before its first byte is read.
+     *
+     * @param first the first handler, behind which TLS may follow
+     * @param requestRead is told of each request that the decoder does not see
+     */
+    static void add(ChannelHandlerContext first, Taker taker, Runnable requestRead) {
+        ChannelPipeline pipeline = first.pipeline();
+        pipeline.addAfter(pipeline.get("ssl") == null ? first.name() : "ssl", null, new Shortcut(taker, requestRead));
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext from, Object message) {
+        if (context == null && !begin(from)) {
+            from.pipeline().remove(this);
+            from.fireChannelRead(message);
+            return;
+        }
+        ByteBuf more = (ByteBuf) message;
+        if (unread.isReadable()) {
+            ByteBuf both = from.alloc().buffer(unread.readableBytes() + more.readableBytes());
+            both.writeBytes(unread).writeBytes(more);
+            unread.release();
+            more.release();
+            more = both;
+        }
+        unread = more;
+        proceed();
+    }
+
+    /** Returns false when the connection does not have the handlers of HTTP/1.1. */
+    private boolean begin(ChannelHandlerContext own) {
+        ChannelPipeline pipeline = own.pipeline();
+        if (pipeline.get(DECODER) == null || pipeline.get(ENCODER) == null) {
+            return false;
+        }
+        context = own;
+        pipeline.addAfter(ENCODER, null, new AnswerEnds());
+        if (pipeline.get(IDLE) instanceof IdleStateHandler behind) {
+            pipeline.remove(behind);
+            pipeline.addBefore(
+                    own.name(),
+                    IDLE,
+                    new IdleStateHandler(0, 0, behind.getAllIdleTimeInMillis(), TimeUnit.MILLISECONDS));
+        }
+        return true;
+    }
+
+    private void proceed() {
+        if (isTaken) {
+            isPaused = true;
+            context.channel().config().setAutoRead(false);
+        } else if (bodyLeft > 0) {
+            pass();
+        } else if (isAtDecoder || !context.channel().isWritable()) {
+            leave();
+        } else {
+            byte[] bytes = new byte[Math.min(unread.readableBytes(), RequestHead.BYTES_MAX + BODY_BYTES_MAX)];
+            unread.getBytes(unread.readerIndex(), bytes);
+            RequestHead.Parsed parsed = RequestHead.parse(bytes, Math.min(bytes.length, RequestHead.BYTES_MAX));
+            if (parsed instanceof RequestHead.Whole whole) {
+                request(whole.head(), bytes);
+            } else if (parsed == RequestHead.NoHead.UNUSUAL) {
+                leave();
+            } else if (!unread.isReadable()) {
+                take(0).release();
+            }
+        }
+    }
+
+    private void request(RequestHead head, byte[] bytes) {
+        int length = head.bytes() + head.bodyBytes();
+        if (!head.isPlain() || head.bodyBytes() > BODY_BYTES_MAX || !taker.wants(head)) {
+            toDecoder(length);
+        } else if (unread.readableBytes() > length) {
+            leave();
+        } else if (unread.readableBytes() == length) {
+            endWait();
+            take(length).release();
+            requestRead.run();
+            isTaken = true;
+            taker.take(context.channel(), head, Arrays.copyOfRange(bytes, head.bytes(), length), new Taken(bytes));
+        } else if (bodyWait.isEmpty()) {
+            bodyWait = Optional.of(
+                    context.executor().schedule(() -> toDecoderLater(length), BODY_WAIT_MS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private void endWait() {
+        if (bodyWait.isPresent()) {
+            bodyWait.get().cancel(false);
+            bodyWait = Optional.empty();
+        }
+    }
+
+    private ByteBuf take(int length) {
+        if (length < unread.readableBytes()) {
+            return unread.readRetainedSlice(length);
+        }
+        ByteBuf all = unread;
+        unread = Unpooled.EMPTY_BUFFER;
+        return all;
+    }
+
+    private void toDecoder(int length) {
+        endWait();
+        isAtDecoder = true;
+        bodyLeft = length;
+        pass();
+    }
+
+    /** The same outside of a read: Vert.x sends its answers when a read is complete. */
+    private void toDecoderLater(int length) {
+        toDecoder(length);
+        context.fireChannelReadComplete();
+    }
+
+    private void pass() {
+        if (unread.readableBytes() > bodyLeft) {
+            leave();
+        } else {
+            bodyLeft -= unread.readableBytes();
+            context.fireChannelRead(take(unread.readableBytes()));
+        }
+    }
+
+    private void leave() {
+        endWait();
+        hasLeft = true;
+        ByteBuf rest = take(unread.readableBytes());
+        context.pipeline().remove(this);
+        context.fireChannelRead(rest);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext own) {
+        endWait();
+        hasLeft = true;
+        take(unread.readableBytes()).release();
+        own.fireChannelInactive();
+    }
+
+    /** A request that was taken. */
+    private final class Taken implements Reply {
+        private final byte[] request;
+
+        Taken(byte[] request) {
+            this.request = request;
+        }
+
+        @Override
+        public void answer(byte[] head, byte[] body) {
+            isTaken = false;
+            if (!hasLeft) {
+                ByteBuf answer = context.alloc().ioBuffer(head.length + body.length);
+                var unused = context.writeAndFlush(answer.writeBytes(head).writeBytes(body));
+                leaveWhenPaused();
+            }
+        }
+
+        @Override
+        public void giveBack() {
+            isTaken = false;
+            if (!hasLeft) {
+                isAtDecoder = true;
+                resume();
+                context.fireChannelRead(Unpooled.wrappedBuffer(request));
+                context.fireChannelReadComplete();
+                leaveWhenPaused();
+            }
+        }
+
+        private void resume() {
+            if (isPaused) {
+                isPaused = false;
+                context.channel().config().setAutoRead(true);
+            }
+        }
+
+        private void leaveWhenPaused() {
+            resume();
+            if (!hasLeft && unread.isReadable()) {
+                leave();
+                context.fireChannelReadComplete();
+            }
+        }
+    }
+
+    /** Observer of the answers that take the usual way. */
+    private final class AnswerEnds extends ChannelOutboundHandlerAdapter {
+        @Override
+        public void write(ChannelHandlerContext own, Object message, ChannelPromise promise) {
+            if (message instanceof LastHttpContent) {
+                isAtDecoder = false;
+            }
+            var unused = own.write(message, promise);
+        }
+    }
+}

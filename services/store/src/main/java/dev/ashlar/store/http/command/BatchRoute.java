@@ -1,0 +1,293 @@
+package dev.ashlar.store.http.command;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.access.filter.Permission;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.store.http.AccessRoute;
+import dev.ashlar.store.http.Bodies;
+import dev.ashlar.store.http.Fences;
+import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.http.JsonFields;
+import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.kv.FencingToken;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.membership.ClusterMap;
+
+/**
+ * {@code POST /v1/batch}.
+ *
+ * <ol>
+ *   <li>JSON: all items are read and checked before the first is applied; one that is not valid refuses the request.
+ *       200 when every item succeeded, else 207.
+ *   <li>{@code application/x-ndjson}: an item per line, of any number; an answer per line in the same order, while
+ *       items still come. Reading stops while too much is on its way, or the client does not take its answers. A line
+ *       that is not valid is answered with its problem, and the next is read; so is one that the token does not permit
+ *       any more. An answer that is a problem has the number of the line, and its key when that can be read.
+ * </ol>
+ */
+@Singleton
+public class BatchRoute {
+    /** What jq and others write for bytes that are not UTF-8. Streams often come from such programs. */
+    private static final char REPLACED = '\uFFFD';
+
+    private static final int STREAMS_MAX = 32;
+    /** A value in base64, a key in escapes, and the names of the fields. */
+    private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
+
+    private final ClusterMap map;
+    private final ShardClient commands;
+    private final Bodies bodies;
+    private final RouteSupport calls;
+    private final AccessRoute access;
+    private final Semaphore streams = new Semaphore(STREAMS_MAX);
+
+    @Inject
+    BatchRoute(ClusterMap map, ShardClient commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
+        this.map = map;
+        this.commands = commands;
+        this.bodies = bodies;
+        this.calls = calls;
+        this.access = access;
+    }
+
+    void register(@Observes Router router) {
+        calls.post(router, "/v1/batch", this::handle);
+    }
+
+    private void handle(HttpServerRequest request) {
+        int shards = calls.shards(map);
+        if (RouteSupport.idempotencyKey(request).isPresent()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT, "a batch has no Idempotency-Key; give each item an idempotency_key");
+        }
+        Optional<FencingToken> fence = RouteSupport.fence(request);
+        String type = request.getHeader(HttpHeaders.CONTENT_TYPE);
+        if (Headers.isLines(type)) {
+            bodies.check(request);
+            if (!streams.tryAcquire()) {
+                throw new ApiException(
+                        ErrorCode.TOO_MANY_REQUESTS, "too many batches are streamed at the moment", 1_000);
+            }
+            new Stream(request, shards, fence).start();
+        } else {
+            bodies.read(
+                    request,
+                    Limits.JSON_BODY_BYTES_MAX,
+                    body -> calls.guarded(request, () -> document(request, body, shards, fence)),
+                    refused -> calls.fail(request, refused));
+        }
+    }
+
+    private void document(HttpServerRequest request, byte[] body, int shards, Optional<FencingToken> fence) {
+        JsonFields document = JsonFields.parse(body, "the batch", Set.of("items"));
+        if (!document.has("items")) {
+            throw document.refusal("it has no 'items'");
+        }
+        List<CommandCall> items = new ArrayList<>();
+        for (JsonFields item : document.objects("items", Limits.BATCH_ITEMS_MAX, BatchItem.FIELDS)) {
+            try {
+                items.add(BatchItem.parse(item, fence));
+            } catch (ApiException refused) {
+                throw new ApiException(
+                        refused.code(),
+                        "nothing was written, since " + item.named() + " is refused: " + refused.getMessage());
+            }
+        }
+        if (items.isEmpty()) {
+            calls.json(request, 200, "{\"items\":[],\"failed\":0}\n");
+            return;
+        }
+        Document answer = new Document(request, items.size());
+        for (CommandCall item : items) {
+            offer(request, answer.pipe, item, 0, shards);
+        }
+        answer.pipe.send();
+    }
+
+    private void offer(HttpServerRequest request, BatchPipe pipe, CommandCall item, long line, int shards) {
+        String key = BatchItem.key(item.command());
+        int shard = ShardHash.shardOf(key, shards);
+        try {
+            // The gate let any token in: the keys stand in the body.
+            access.require(request, new Permission.Write(key));
+            item.fence().ifPresent(fence -> Fences.check(fence, shard, shards));
+        } catch (ApiException refused) {
+            pipe.refused(new BatchPipe.Origin(line, key), refused);
+            return;
+        }
+        pipe.offer(shard, line, item);
+    }
+
+    /** A batch that is answered as one document. */
+    private final class Document {
+        private final HttpServerRequest request;
+        private final StringBuilder out = new StringBuilder("{\"items\":[");
+        private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, () -> {});
+        private int missing;
+        private int failed;
+
+        Document(HttpServerRequest request, int items) {
+            this.request = request;
+            this.missing = items;
+        }
+
+        private void answer(BatchPipe.Origin origin, Outcome outcome) {
+            BatchItem.answer(out, origin, outcome);
+            failed += BatchItem.status(outcome) >= 400 ? 1 : 0;
+            if (--missing > 0) {
+                out.append(',');
+            } else {
+                calls.json(
+                        request,
+                        failed == 0 ? 200 : 207,
+                        out.append("],\"failed\":").append(failed).append("}\n").toString());
+            }
+        }
+    }
+
+    /** A batch that comes and is answered line by line. On its event loop. */
+    private final class Stream {
+        private final HttpServerRequest request;
+        private final HttpServerResponse response;
+        private final int shards;
+        private final Optional<FencingToken> fence;
+        private final Lines lines = new Lines(LINE_BYTES_MAX);
+        private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, this::flush);
+        private StringBuilder out = new StringBuilder();
+        private boolean begun;
+        private boolean ended;
+        private boolean over;
+
+        Stream(HttpServerRequest request, int shards, Optional<FencingToken> fence) {
+            this.request = request;
+            this.response = request.response();
+            this.shards = shards;
+            this.fence = fence;
+        }
+
+        void start() {
+            response.setChunked(true)
+                    .putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON)
+                    .closeHandler(gone -> over());
+            response.exceptionHandler(broken -> over());
+            request.exceptionHandler(broken -> over());
+            request.handler(this::more);
+            request.endHandler(end -> {
+                ended = true;
+                lines.end(this::line);
+                pipe.send();
+                flush();
+            });
+            bodies.invite(request);
+        }
+
+        private void more(Buffer piece) {
+            if (over || ended) {
+                return;
+            }
+            if (!lines.take(piece, this::line)) {
+                ended = true;
+                pipe.refused(
+                        new BatchPipe.Origin(lines.number(), JsonFields.keyIn(lines.cutOff())),
+                        new ApiException(
+                                ErrorCode.VALUE_TOO_LARGE,
+                                "a line has more than " + LINE_BYTES_MAX + " bytes; nothing after it is read"));
+                request.handler(discarded -> {});
+            }
+            pipe.send();
+            breathe();
+        }
+
+        private void line(byte[] line) {
+            if (over) {
+                return;
+            }
+            if (!begun && JsonFields.isWide(line)) {
+                // Its lines cannot even be told apart, and none was taken yet.
+                over();
+                response.setChunked(false);
+                calls.fail(
+                        request,
+                        new ApiException(
+                                ErrorCode.INVALID_ARGUMENT,
+                                "the lines are not UTF-8 but look like UTF-16 or UTF-32, as some shells write files. Nothing"
+                                        + " was written: convert them first"));
+                return;
+            }
+            begun = true;
+            try {
+                CommandCall call = BatchItem.parse(JsonFields.parse(line, "the line", BatchItem.FIELDS), fence);
+                if (call.command() instanceof KvCommand.Put put && put.key().indexOf(REPLACED) >= 0) {
+                    throw new ApiException(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "the key holds U+FFFD, by which programs replace what is not UTF-8: several keys may have become"
+                                    + " this one. If it is meant, write it by PUT");
+                }
+                offer(request, pipe, call, lines.number(), shards);
+            } catch (ApiException refused) {
+                pipe.refused(new BatchPipe.Origin(lines.number(), JsonFields.keyIn(line)), refused);
+            }
+        }
+
+        private void answer(BatchPipe.Origin origin, Outcome outcome) {
+            BatchItem.answer(out, origin, outcome);
+            out.append('\n');
+        }
+
+        private void flush() {
+            if (over) {
+                return;
+            }
+            if (!out.isEmpty()) {
+                response.write(Buffer.buffer(out.toString()));
+                out = new StringBuilder();
+            }
+            if (ended && pipe.isEmpty()) {
+                response.end();
+                over();
+            } else {
+                breathe();
+            }
+        }
+
+        /** Reads on, or not for now. */
+        private void breathe() {
+            if (over || ended) {
+                return;
+            }
+            if (response.writeQueueFull()) {
+                request.pause();
+                response.drainHandler(drained -> breathe());
+            } else if (pipe.full()) {
+                request.pause();
+            } else {
+                request.resume();
+            }
+        }
+
+        private void over() {
+            if (!over) {
+                over = true;
+                pipe.stop();
+                streams.release();
+            }
+        }
+    }
+}

@@ -1,0 +1,11 @@
+package dev.ashlar.store.http.command;
+
+import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.KvResult;
+
+/** What the group told the one who submitted a command. */
+sealed interface GroupResult {
+    record Result(KvResult result) implements GroupResult {}
+
+    record Failure(Command.Failure failure) implements GroupResult {}
+}

@@ -1,0 +1,132 @@
+package dev.ashlar.store.http.command;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import jakarta.inject.Singleton;
+
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.KvCallback;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.KvSubmission;
+import dev.ashlar.store.kv.RangeEntry;
+import dev.ashlar.store.kv.RangeKeys;
+import dev.ashlar.store.replica.Replica;
+
+/**
+ * What the leader of a shard looks up before a command goes into the log, or in place of it. Every replica applies an
+ * entry on the thread of its engine, so searches have no place there.
+ *
+ * <ol>
+ *   <li>The deletion of a range: finds its keys, and has them deleted by name ({@link RangeEntry}). With an
+ *       idempotency key the log gets a {@link KvCommand.DeleteRange}, since the shard remembers the answer to one
+ *       command, and a leader of an earlier version must be able to give that answer again.
+ *   <li>A transaction that changes nothing: reads the keys as they are at one moment, and writes nothing to the log.
+ *   <li>The locks that are held.
+ * </ol>
+ *
+ * <p>All are as linearizable as a read of a key: by the lease, or after a majority has confirmed the leader. From any
+ * thread; blocking work runs on threads of its own.
+ */
+@Singleton
+public class LeaderLookups {
+    private static final int WAITING_MAX = 1_024;
+
+    /** A search may pass over many deleted rows, and reads do not wait for it. */
+    private final Executor searches = threads("range-search", 1);
+
+    private final Executor reads = threads("txn-read", 2);
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    private static Executor threads(String name, int count) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                count,
+                count,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(WAITING_MAX),
+                Thread.ofPlatform().daemon().name(name + "-", 0).factory());
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    /** Whether the leader answers this command from its state. */
+    static boolean isRead(CommandCall call) {
+        return call.command() instanceof KvCommand.Txn txn && txn.readsOnly() && isPlain(call);
+    }
+
+    /** Whether the leader finds the keys of this range deletion before it proposes anything. */
+    static boolean isSearch(CommandCall call) {
+        return call.command() instanceof KvCommand.DeleteRange && call.fence().isEmpty();
+    }
+
+    /** Whether a command has neither an idempotency key nor a fence: only the log says what they mean. */
+    private static boolean isPlain(CommandCall call) {
+        return call.idempotencyKey().isEmpty() && call.fence().isEmpty();
+    }
+
+    /** Answers a transaction that changes nothing. */
+    void read(Replica replica, KvCommand.Txn txn, KvCallback told) {
+        whenLeading(replica, reads, told, () -> told.applied(replica.kv().read(txn)));
+    }
+
+    /** Answers with {@link KvResult.HeldLocks}. */
+    void find(Replica replica, KvCommand.FindLocks question, KvCallback told) {
+        whenLeading(replica, searches, told, () -> told.applied(replica.kv().heldLocks(question, replica.nowMs())));
+    }
+
+    /** Deletes one part of a range; {@code told} gets {@link KvResult.RangeDeleted}. */
+    void delete(
+            Replica replica,
+            KvCommand.DeleteRange range,
+            Optional<String> idempotencyKey,
+            int format,
+            KvCallback told) {
+        whenLeading(replica, searches, told, () -> {
+            RangeKeys found = replica.kv().rangeKeys(range);
+            if (idempotencyKey.isPresent()) {
+                replica.group()
+                        .submit(KvSubmission.ofRange(
+                                range, found, format, replica.nowMs(), idempotencyKey.get(), told));
+            } else if (found.deletions().isEmpty()) {
+                told.applied(new KvResult.RangeDeleted(0, found.boundary(), found.lastKey()));
+            } else {
+                replica.group().submit(new RangeEntry(found, format, replica.nowMs(), told));
+            }
+        });
+    }
+
+    private static void whenLeading(Replica replica, Executor threads, KvCallback told, Work work) {
+        if (replica.group().leaseValid()) {
+            execute(threads, told, work);
+        } else {
+            replica.group().readBarrier(() -> execute(threads, told, work), told::failed);
+        }
+    }
+
+    private static void execute(Executor threads, KvCallback told, Work work) {
+        try {
+            threads.execute(() -> {
+                try {
+                    work.run();
+                } catch (IOException unreadable) {
+                    told.applied(new KvResult.Rejected(
+                            ErrorCode.NO_LEADER,
+                            "the leader cannot read its data; another replica will lead soon. Nothing was changed: "
+                                    + unreadable.getMessage()));
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            told.failed(Command.Failure.OVERLOADED);
+        }
+    }
+}

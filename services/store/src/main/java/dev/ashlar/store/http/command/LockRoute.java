@@ -1,0 +1,256 @@
+package dev.ashlar.store.http.command;
+
+import java.util.Optional;
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.http.AccessRoute;
+import dev.ashlar.store.http.Bodies;
+import dev.ashlar.store.http.LeaderReads;
+import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.LockHolder;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.watch.Feed;
+import dev.ashlar.store.watch.Listener;
+
+/**
+ * {@code GET}, {@code POST} and {@code DELETE /v1/locks/{name}}.
+ *
+ * <ol>
+ *   <li>Acquiring is safe to repeat: who holds the lock already prolongs it, with the same token.
+ *   <li>Who waits tries again when the lock is released or its time must have run out, until it is acquired or the wait
+ *       is over. Waiting is at the store that was asked, so it outlives changes of leaders. The first to come is not
+ *       always the first served.
+ *   <li>Who holds it is read from the leader's state and writes nothing.
+ *   <li>A client that goes away while it waits asks no more. What was acquired for it just then is left to its ttl: the
+ *       same owner may have come back, and hold the lock by now under the same token.
+ * </ol>
+ */
+@Singleton
+public class LockRoute {
+    private static final String PREFIX = "/v1/locks/";
+    private static final String NOBODY = "nobody holds the lock";
+    private static final int BODY_BYTES_MAX = 4_096;
+    private static final long RETRY_MS = 300;
+    private static final long AFTER_EXPIRY_MS = 20;
+
+    private final Vertx vertx;
+    private final ClusterMap map;
+    private final ShardClient commands;
+    private final Feed feed;
+    private final Bodies bodies;
+    private final RouteSupport calls;
+    private final LeaderReads reads;
+    private final AccessRoute access;
+
+    @Inject
+    LockRoute(
+            Vertx vertx,
+            ClusterMap map,
+            ShardClient commands,
+            Feed feed,
+            Bodies bodies,
+            RouteSupport calls,
+            LeaderReads reads,
+            AccessRoute access) {
+        this.vertx = vertx;
+        this.map = map;
+        this.commands = commands;
+        this.feed = feed;
+        this.bodies = bodies;
+        this.calls = calls;
+        this.reads = reads;
+        this.access = access;
+    }
+
+    void register(@Observes Router router) {
+        calls.under(router, PREFIX, this::handle);
+    }
+
+    private void handle(HttpServerRequest request, String name) {
+        boolean acquire = request.method().equals(HttpMethod.POST);
+        boolean read =
+                request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
+        if (!acquire && !read && !request.method().equals(HttpMethod.DELETE)) {
+            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, POST, DELETE");
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of a lock");
+        }
+        boolean release = !acquire && !read;
+        QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());
+        int shard = ShardHash.shardOf(name, calls.shards(map));
+        if (read) {
+            LeaderReads.Question holder = replica ->
+                    replica.kv().lockHolder(name, replica.nowMs()).map(held -> LockJson.holder(name, held, shard));
+            reads.read(request, name, shard, holder, NOBODY);
+            return;
+        }
+        if (query.has("owner")) {
+            release(request, shard, new KvCommand.Unlock(name, query.text("owner")));
+            return;
+        }
+        bodies.read(
+                request,
+                BODY_BYTES_MAX,
+                body -> calls.guarded(request, () -> {
+                    if (acquire) {
+                        LockJson.Wanted wanted = LockJson.acquire(name, body);
+                        new Acquiring(request, shard, wanted).attempt();
+                    } else {
+                        release(request, shard, LockJson.release(name, body));
+                    }
+                }),
+                refused -> calls.fail(request, refused));
+    }
+
+    private void release(HttpServerRequest request, int shard, KvCommand.Unlock unlock) {
+        commands.submit(shard, CommandCall.of(unlock), outcome -> {
+            switch (outcome) {
+                case Outcome.Applied(KvResult.Deleted deleted) -> calls.empty(request, 204, shard, deleted.revision());
+                case Outcome.Applied(KvResult.NotFound notFound) ->
+                    calls.fail(request, shard, new ApiException(ErrorCode.NOT_FOUND, NOBODY));
+                case Outcome.Applied(KvResult.LockRefused refused) -> locked(request, shard, refused);
+                case Outcome.Applied(KvResult other) -> throw new IllegalStateException("a release became " + other);
+                case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);
+            }
+        });
+    }
+
+    private void locked(HttpServerRequest request, int shard, KvResult.LockRefused refused) {
+        calls.fail(
+                request,
+                shard,
+                new ApiException(
+                        ErrorCode.LOCKED,
+                        "the lock is held by '" + refused.owner() + "' for at most " + (refused.leftMs() + 999) / 1_000
+                                + " s more",
+                        Math.max(1, refused.leftMs())),
+                LockJson.holder(new LockHolder(refused.owner(), refused.token(), refused.leftMs())));
+    }
+
+    /** One request for a lock. On its event loop. */
+    private final class Acquiring {
+        private final HttpServerRequest request;
+        private final int shard;
+        private final KvCommand.Lock lock;
+        private final long endNanos;
+        private final Context context = vertx.getOrCreateContext();
+        private Optional<Listener> listener = Optional.empty();
+        private long timer = -1;
+        private boolean asking;
+        private boolean again;
+        private boolean over;
+
+        Acquiring(HttpServerRequest request, int shard, LockJson.Wanted wanted) {
+            this.request = request;
+            this.shard = shard;
+            this.lock = wanted.lock();
+            this.endNanos = System.nanoTime() + wanted.waitMs() * 1_000_000;
+            request.response().closeHandler(gone -> over());
+        }
+
+        void attempt() {
+            if (over) {
+                return;
+            }
+            if (asking) {
+                again = true;
+                return;
+            }
+            // The token may have gone while it waited.
+            Optional<ApiException> refused = access.refusalNow(request, request.path());
+            if (refused.isPresent()) {
+                finish(() -> calls.fail(request, refused.get()));
+                return;
+            }
+            asking = true;
+            again = false;
+            commands.submit(shard, CommandCall.of(lock), outcome -> {
+                asking = false;
+                took(outcome);
+            });
+        }
+
+        private void took(Outcome outcome) {
+            switch (outcome) {
+                case Outcome.Applied(KvResult.LockHeld held) -> held(held);
+                case Outcome.Applied(KvResult.LockRefused refused) -> {
+                    if (leftMs() <= 0) {
+                        finish(() -> locked(request, shard, refused));
+                    } else {
+                        later(refused.leftMs() + AFTER_EXPIRY_MS);
+                    }
+                }
+                case Outcome.Applied(KvResult other) ->
+                    finish(() ->
+                            calls.fail(request, shard, new ApiException(ErrorCode.INTERNAL, "a lock became " + other)));
+                case Outcome.Failed(ApiException problem) -> {
+                    // Repeating is safe: it is the same owner.
+                    if (leftMs() <= 0) {
+                        finish(() -> calls.fail(request, shard, problem));
+                    } else {
+                        later(RETRY_MS);
+                    }
+                }
+            }
+        }
+
+        private void held(KvResult.LockHeld held) {
+            finish(() -> calls.json(request, 200, shard, held.token(), LockJson.held(lock, held, shard)));
+        }
+
+        private void later(long afterMs) {
+            if (over) {
+                return;
+            }
+            if (listener.isEmpty()) {
+                // When it is ready it tries once more, since the lock may have become free meanwhile.
+                calls.guarded(
+                        request,
+                        () -> listener =
+                                Optional.of(feed.listen(lock.name(), true, context, this::attempt, this::attempt)));
+                if (listener.isEmpty()) {
+                    // Too many wait: that was the answer, and nothing may be acquired after it.
+                    over();
+                    return;
+                }
+            }
+            vertx.cancelTimer(timer);
+            timer = vertx.setTimer(Math.max(1, Math.min(afterMs, leftMs())), now -> attempt());
+            if (again) {
+                attempt();
+            }
+        }
+
+        private long leftMs() {
+            return (endNanos - System.nanoTime()) / 1_000_000;
+        }
+
+        private void finish(Runnable answer) {
+            if (!over) {
+                over();
+                answer.run();
+            }
+        }
+
+        private void over() {
+            over = true;
+            vertx.cancelTimer(timer);
+            listener.ifPresent(Listener::close);
+        }
+    }
+}

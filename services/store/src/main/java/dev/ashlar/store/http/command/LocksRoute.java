@@ -1,0 +1,82 @@
+package dev.ashlar.store.http.command;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.kv.HeldLock;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.membership.ClusterMap;
+
+/** {@code GET /v1/locks}: the locks that are held, of all shards, in the order of their names. */
+@Singleton
+public class LocksRoute {
+    private static final String PATH = "/v1/locks";
+
+    private final ClusterMap map;
+    private final ShardClient commands;
+    private final RouteSupport calls;
+
+    @Inject
+    LocksRoute(ClusterMap map, ShardClient commands, RouteSupport calls) {
+        this.map = map;
+        this.commands = commands;
+        this.calls = calls;
+    }
+
+    void register(@Observes Router router) {
+        router.route(PATH).order(RouteSupport.ORDER).handler(routing -> {
+            HttpServerRequest request = routing.request();
+            if (request.path().equals(PATH)) {
+                calls.guarded(request, () -> handle(request));
+            } else {
+                // Behind a slash stands the name of a lock, here an empty one.
+                routing.next();
+            }
+        });
+    }
+
+    private void handle(HttpServerRequest request) {
+        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
+            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of " + PATH);
+        }
+        QueryString query = QueryString.parse(request.query(), Set.of("prefix", "limit"));
+        int max = query.number("limit", 1, Limits.LOCKS_LISTED_MAX, Limits.LOCKS_LISTED_MAX);
+        KvCommand.FindLocks question = new KvCommand.FindLocks(query.text("prefix"), max);
+        commands.submitToAll(
+                calls.shards(map),
+                CommandCall.of(question),
+                outcomes -> calls.guarded(request, () -> {
+                    List<HeldLock> locks = new ArrayList<>();
+                    boolean more = false;
+                    for (Outcome outcome : outcomes) {
+                        if (Outcome.result(outcome)
+                                instanceof KvResult.HeldLocks(List<HeldLock> held, boolean further)) {
+                            locks.addAll(held);
+                            more |= further;
+                        }
+                    }
+                    locks.sort(Comparator.comparing(HeldLock::name));
+                    calls.json(
+                            request,
+                            200,
+                            LockJson.list(locks.subList(0, Math.min(max, locks.size())), more || locks.size() > max));
+                }));
+    }
+}

@@ -1,0 +1,90 @@
+package dev.ashlar.store.http.command;
+
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.membership.ClusterMap;
+
+/**
+ * {@code DELETE /v1/kv?prefix=}.
+ *
+ * <ol>
+ *   <li>All shards at once, each by itself: within a shard, what one log entry deletes goes atomically.
+ *   <li>An entry looks at a bounded number of keys, so that a million keys do not stop a shard. What is left is deleted
+ *       by further entries, one after the other, and spares what was written since the first: as if it had all gone
+ *       then.
+ * </ol>
+ *
+ * <p>What becomes of the parts is in {@link RangeParts}.
+ */
+@Singleton
+public class RangeDeletion {
+    private static final Set<String> KNOWN = Set.of("prefix", "all");
+
+    private final ClusterMap map;
+    private final ShardClient commands;
+    private final RouteSupport calls;
+
+    @Inject
+    RangeDeletion(ClusterMap map, ShardClient commands, RouteSupport calls) {
+        this.map = map;
+        this.commands = commands;
+        this.calls = calls;
+    }
+
+    void register(@Observes Router router) {
+        router.route(HttpMethod.DELETE, "/v1/kv")
+                .order(RouteSupport.ORDER)
+                .handler(routing -> calls.guarded(routing.request(), () -> handle(routing.request())));
+    }
+
+    private void handle(HttpServerRequest request) {
+        QueryString query = QueryString.parse(request.query(), KNOWN);
+        String prefix = query.text("prefix");
+        // Not a flag: all= with an empty variable behind it must not delete everything.
+        String all = query.get("all").orElse("false");
+        if (!all.equals(prefix.isEmpty() ? "true" : "false")) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "give a prefix to delete the keys that begin with it, or all=true to delete every key");
+        }
+        for (CharSequence header :
+                new CharSequence[] {HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH, Headers.FENCING}) {
+            if (request.headers().contains(header)) {
+                throw new ApiException(ErrorCode.INVALID_ARGUMENT, header + " is not for the deletion of a range");
+            }
+        }
+        new RangeParts(commands::submit, new Reply(request))
+                .delete(prefix, calls.shards(map), RouteSupport.idempotencyKey(request));
+    }
+
+    private final class Reply implements RangeParts.Answer {
+        private final HttpServerRequest request;
+
+        Reply(HttpServerRequest request) {
+            this.request = request;
+        }
+
+        @Override
+        public void deleted(long keys, boolean atomic) {
+            calls.json(request, 200, "{\"deleted\":" + keys + ",\"atomic\":" + atomic + "}\n");
+        }
+
+        @Override
+        public void failed(int shard, ApiException problem) {
+            calls.fail(request, shard, problem);
+        }
+    }
+}

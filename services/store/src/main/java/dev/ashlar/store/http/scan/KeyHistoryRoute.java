@@ -1,0 +1,105 @@
+package dev.ashlar.store.http.scan;
+
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.http.LeaderReads;
+import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.kv.HistoryEvent;
+import dev.ashlar.store.kv.KeyHistory;
+import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.membership.ClusterMap;
+
+/**
+ * {@code GET /v1/history}: the latest changes of a key, or of the keys of a shard that begin with a prefix, as far as watches
+ * could still read them.
+ */
+@Singleton
+public class KeyHistoryRoute {
+    private static final String PATH = "/v1/history";
+    private static final int CHANGES_DEFAULT = 20;
+    private static final long VALUE_BYTES_MAX = 2 << 20;
+
+    private final ClusterMap map;
+    private final LeaderReads reads;
+    private final ScanThreads threads;
+    private final RouteSupport calls;
+    /** Whether one is read: each passes over all events of its shard, on threads that lists need, too. */
+    private final AtomicBoolean reading = new AtomicBoolean();
+
+    @Inject
+    KeyHistoryRoute(ClusterMap map, LeaderReads reads, ScanThreads threads, RouteSupport calls) {
+        this.map = map;
+        this.reads = reads;
+        this.threads = threads;
+        this.calls = calls;
+    }
+
+    void register(@Observes Router router) {
+        router.route(PATH)
+                .order(RouteSupport.ORDER)
+                .handler(routing -> calls.guarded(routing.request(), () -> handle(routing.request())));
+    }
+
+    private void handle(HttpServerRequest request) {
+        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
+            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of " + PATH);
+        }
+        QueryString query =
+                QueryString.parse(request.query(), Set.of("key", "prefix", "deleted", "shard", "limit", "to"));
+        boolean one = !query.has("prefix");
+        if (query.has("key") == query.has("prefix") || (one && (query.has("deleted") || query.has("shard")))) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT, "give a key, or a prefix; 'deleted' and 'shard' belong to a prefix");
+        }
+        String name = query.text(one ? "key" : "prefix");
+        if (one || !name.isEmpty()) {
+            Keys.check(name);
+        }
+        boolean deleted = query.flag("deleted");
+        Predicate<HistoryEvent> wanted = event -> one
+                ? event.key().equals(name)
+                : event.key().startsWith(name) && !(deleted && event.kind() != HistoryEvent.Kind.DELETE);
+        int changesMax = query.number("limit", 1, Limits.KEY_CHANGES_MAX, CHANGES_DEFAULT);
+        long to = query.number("to", 0, Long.MAX_VALUE, Long.MAX_VALUE);
+        int shards = calls.shards(map);
+        int shard = one ? ShardHash.shardOf(name, shards) : query.number("shard", 0, shards - 1, 0);
+        reads.read(request, name, shard, replica -> {
+            if (!reading.compareAndSet(false, true)) {
+                return CompletableFuture.failedFuture(new ApiException(
+                        ErrorCode.TOO_MANY_REQUESTS, "this store reads another history at the moment", 1_000));
+            }
+            return threads.run(() -> {
+                        try {
+                            KeyHistory history = KeyHistory.read(replica.kv(), wanted, to, changesMax, VALUE_BYTES_MAX);
+                            return one
+                                    ? ScanJson.history(name, history, shard)
+                                    : ScanJson.changes(name, history, shard, shards);
+                        } catch (IOException unreadable) {
+                            throw new ApiException(
+                                    ErrorCode.NO_LEADER,
+                                    "the history cannot be read here: " + unreadable.getMessage(),
+                                    1_000);
+                        }
+                    })
+                    .whenComplete((read, failed) -> reading.set(false));
+        });
+    }
+}

@@ -1,0 +1,106 @@
+package dev.ashlar.store.http.scan;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * The text of a page, which becomes bytes piece by piece while it is sent. Values stay as they are until their piece is
+ * due: so a page of mebibytes is never in memory twice, and the thread that sends it, which serves everybody else too,
+ * has little to do at a time. One thread at a time.
+ */
+final class PageText {
+    static final int PIECE_BYTES = 64 << 10;
+
+    /** Shorter values are written out at once: a part of their own would cost more. */
+    private static final int OWN_PART_BYTES_MIN = 1 << 10;
+
+    /** Bytes as they go out, or a value that goes out as base64. */
+    @SuppressWarnings("ArrayRecordComponent") // Short-lived, nobody compares them.
+    private record Part(byte[] bytes, boolean base64) {
+        int length() {
+            return base64 ? (bytes.length + 2) / 3 * 4 : bytes.length;
+        }
+    }
+
+    private final List<Part> parts = new ArrayList<>();
+    private final StringBuilder text = new StringBuilder();
+    private int part;
+    private int at;
+
+    /** Bytes that are a page already. */
+    static PageText of(byte[] bytes) {
+        PageText page = new PageText();
+        page.parts.add(new Part(bytes, false));
+        return page;
+    }
+
+    /** To be written to by whoever makes the page. */
+    StringBuilder text() {
+        return text;
+    }
+
+    /** Appends a value as base64, without quotes. */
+    void value(byte[] value) {
+        if (value.length < OWN_PART_BYTES_MIN) {
+            text.append(Base64.getEncoder().encodeToString(value));
+        } else {
+            endOfText();
+            parts.add(new Part(value, true));
+        }
+    }
+
+    /** Nothing is written any more. */
+    PageText end() {
+        endOfText();
+        return this;
+    }
+
+    private void endOfText() {
+        if (!text.isEmpty()) {
+            parts.add(new Part(text.toString().getBytes(StandardCharsets.UTF_8), false));
+            text.setLength(0);
+        }
+    }
+
+    /** Of all of it, in bytes. */
+    long length() {
+        return parts.stream().mapToLong(Part::length).sum();
+    }
+
+    boolean hasNext() {
+        return part < parts.size();
+    }
+
+    /** The next piece: {@link #PIECE_BYTES} or a little less, but for the last. */
+    Buffer next() {
+        Buffer piece = Buffer.buffer(PIECE_BYTES);
+        while (hasNext()) {
+            Part now = parts.get(part);
+            int room = PIECE_BYTES - piece.length();
+            // Three bytes become four characters, and only the end of a value may have other than whole threes.
+            int step = now.base64() ? room / 4 * 3 : room;
+            if (step == 0) {
+                break;
+            }
+            int to = Math.min(now.bytes().length, at + step);
+            if (now.base64()) {
+                piece.appendBytes(Base64.getEncoder().encode(Arrays.copyOfRange(now.bytes(), at, to)));
+            } else {
+                piece.appendBytes(now.bytes(), at, to - at);
+            }
+            at = to;
+            if (at == now.bytes().length) {
+                parts.set(part++, GONE);
+                at = 0;
+            }
+        }
+        return piece;
+    }
+
+    private static final Part GONE = new Part(new byte[0], false);
+}

@@ -1,0 +1,346 @@
+package dev.ashlar.store.http.scan;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.ext.web.MIMEHeader;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+
+import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.http.AccessRoute;
+import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.http.JsonText;
+import dev.ashlar.store.kv.KvFrames;
+import dev.ashlar.store.kv.ScanPage;
+import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.Membership;
+
+/**
+ * {@code GET /v1/kv}, and {@code GET /internal/v1/shards/{id}/scan} for other stores.
+ *
+ * <ol>
+ *   <li>Merge a page from the leaders of all shards ({@link ShardsMerge}); each is linearizable for its shard. What did
+ *       not fit is asked for again by the next page.
+ *   <li>{@code application/x-ndjson}: page after page until the end, the next one only when the client has taken the
+ *       last.
+ * </ol>
+ *
+ * <p>At most a few scans run at a time, each until the client has taken its last page: so memory is bounded by a page
+ * for each. Others wait ({@link ScanLine}). Pages are read, and become text, on threads of their own; event loops pass
+ * them on in small pieces.
+ */
+@Singleton
+public class ScanRoute {
+    private static final int SCANS_MAX = 8;
+    private static final int WAITING_MAX = 256;
+    private static final long WAIT_MS = 5_000;
+    private static final int NDJSON_PAGE_ITEMS = 500;
+
+    private final Vertx vertx;
+    private final ClusterMap map;
+    private final ShardPages pages;
+    private final Membership membership;
+    private final ObjectMapper json;
+    private final AccessRoute access;
+    private final ScanThreads threads;
+    private final ScanLine line = new ScanLine(SCANS_MAX, WAITING_MAX);
+
+    @Inject
+    ScanRoute(
+            Vertx vertx,
+            ClusterMap map,
+            ShardPages pages,
+            ScanThreads threads,
+            Membership membership,
+            ObjectMapper json,
+            AccessRoute access) {
+        this.vertx = vertx;
+        this.map = map;
+        this.pages = pages;
+        this.threads = threads;
+        this.membership = membership;
+        this.json = json;
+        this.access = access;
+    }
+
+    void register(@Observes Router router) {
+        router.route("/v1/kv").handler(routing -> checked(routing, this::scan));
+        router.route("/internal/v1/shards/:shard/scan").handler(routing -> checked(routing, this::shardPage));
+    }
+
+    private static void checked(RoutingContext routing, Consumer<RoutingContext> handler) {
+        try {
+            HttpMethod method = routing.request().method();
+            if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
+                routing.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, DELETE");
+                throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not a method of a scan");
+            }
+            handler.accept(routing);
+        } catch (ApiException refused) {
+            ProblemAnswer.send(routing.request(), refused);
+        }
+    }
+
+    private void scan(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        ScanRequest scan = ScanParameters.parse(request.query());
+        if (map.shards() == 0) {
+            throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);
+        }
+        request.response().putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
+        boolean lines = prefersLines(routing.parsedHeaders().accept());
+        if (lines && request.method().equals(HttpMethod.HEAD)) {
+            request.response()
+                    .putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON)
+                    .end();
+            return;
+        }
+        Round round = new Round(request, vertx.getOrCreateContext());
+        if (lines) {
+            round.enter(() -> {
+                request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
+                round.stream(inPages(scan));
+            });
+        } else {
+            round.enter(() -> round.page(scan));
+        }
+    }
+
+    /** A stream goes on to the end of the range: {@code limit} is for pages, which have a cursor. */
+    private static ScanRequest inPages(ScanRequest scan) {
+        return new ScanRequest(
+                scan.prefix(),
+                scan.from(),
+                scan.to(),
+                NDJSON_PAGE_ITEMS,
+                scan.reverse(),
+                scan.keysOnly(),
+                scan.afterKey());
+    }
+
+    /** Whether a client takes a JSON object on each line, and likes one document no better. */
+    private static boolean prefersLines(List<MIMEHeader> accepted) {
+        float lines = 0;
+        float document = 0;
+        for (MIMEHeader type : accepted) {
+            if (Headers.isLines(type.value())) {
+                lines = Math.max(lines, type.weight());
+            } else if (type.value().equalsIgnoreCase("application/json")) {
+                document = Math.max(document, type.weight());
+            }
+        }
+        return lines > 0 && lines >= document;
+    }
+
+    private void shardPage(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        int shard = shard(routing.pathParam("shard"));
+        ScanRequest scan = ScanParameters.parse(request.query());
+        Context context = vertx.getOrCreateContext();
+        boolean frames = ShardPages.FRAMES.equals(request.getHeader(HttpHeaders.ACCEPT));
+        var unused = pages.localPage(shard, scan)
+                .thenCompose(page -> threads.run(() -> PageText.of(frames ? KvFrames.page(page) : json(page))))
+                .whenComplete((page, failed) -> context.runOnContext(now -> {
+                    if (failed != null) {
+                        ProblemAnswer.send(request, problem(failed));
+                    } else {
+                        HttpServerResponse response = request.response();
+                        pages.shardTimeMs(shard)
+                                .ifPresent(timeMs -> response.putHeader(Headers.SHARD_TIME_MS, Long.toString(timeMs)));
+                        response.putHeader(HttpHeaders.CONTENT_TYPE, frames ? ShardPages.FRAMES : Headers.JSON)
+                                .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(page.length()));
+                        new PageWriter(vertx, request, Limits.STALLED_CLIENT_MS).write(page, response::end);
+                    }
+                }));
+    }
+
+    private int shard(String text) {
+        if (text.matches("\\d{1,4}") && Integer.parseInt(text) < map.shards()) {
+            return Integer.parseInt(text);
+        }
+        throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no shard '" + text + "'");
+    }
+
+    /** For stores of earlier versions. */
+    private byte[] json(ScanPage page) {
+        try {
+            return json.writeValueAsBytes(ScanPageWire.of(page));
+        } catch (JsonProcessingException bug) {
+            throw new IllegalStateException("a page cannot be encoded", bug);
+        }
+    }
+
+    private static ApiException problem(Throwable failed) {
+        Throwable cause =
+                failed instanceof CompletionException && failed.getCause() != null ? failed.getCause() : failed;
+        return cause instanceof ApiException known
+                ? known
+                : new ApiException(ErrorCode.INTERNAL, "the scan failed: " + cause.getMessage());
+    }
+
+    /** One scan of a client, with its place in the line. On the event loop of its connection. */
+    private final class Round {
+        private final HttpServerRequest request;
+        private final HttpServerResponse response;
+        private final Context context;
+        private final PageWriter writer;
+        private Runnable begin = () -> {};
+        private long timer = -1;
+        private boolean over;
+
+        Round(HttpServerRequest request, Context context) {
+            this.request = request;
+            this.response = request.response();
+            this.context = context;
+            response.headers().set(Headers.SERVED_BY, membership.name()).set(Headers.CONSISTENCY, Headers.LINEARIZABLE);
+            this.writer = new PageWriter(vertx, request, Limits.STALLED_CLIENT_MS);
+            response.closeHandler(closed -> over());
+        }
+
+        /** Begins when it is its turn. */
+        void enter(Runnable list) {
+            begin = () -> context.runOnContext(now -> {
+                vertx.cancelTimer(timer);
+                list.run();
+            });
+            timer = vertx.setTimer(WAIT_MS, late -> {
+                if (line.leave(begin)) {
+                    refuse();
+                }
+            });
+            if (!line.enter(begin)) {
+                refuse();
+            }
+        }
+
+        /** It has not begun, and never will. */
+        private void refuse() {
+            over = true;
+            vertx.cancelTimer(timer);
+            if (!response.closed()) {
+                ProblemAnswer.send(
+                        request,
+                        new ApiException(ErrorCode.TOO_MANY_REQUESTS, "too many scans run at the moment", 1_000));
+            }
+        }
+
+        void page(ScanRequest scan) {
+            Function<ScanPage, PageText> text = page -> ScanJson.page(
+                    page.items(), page.cursor(scan.reverse()), scan.keysOnly(), System.currentTimeMillis());
+            merged(scan, Limits.LEADER_WAIT_MS, text, (page, body) -> {
+                response.putHeader(HttpHeaders.CONTENT_TYPE, Headers.JSON)
+                        .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(body.length()));
+                if (request.method().equals(HttpMethod.HEAD)) {
+                    end();
+                } else {
+                    writer.write(body, this::end);
+                }
+            });
+        }
+
+        void stream(ScanRequest scan) {
+            Function<ScanPage, PageText> text =
+                    page -> ScanJson.lines(page.items(), scan.keysOnly(), System.currentTimeMillis());
+            merged(scan, Limits.STREAM_LEADER_WAIT_MS, text, (page, body) -> {
+                Optional<ApiException> refused = access.refusalNow(request, "/v1/kv");
+                if (refused.isPresent()) {
+                    refuse(refused.get());
+                } else if (page.items().isEmpty()) {
+                    end();
+                } else {
+                    Runnable next = page.more()
+                            ? () -> stream(scan.after(page.items().getLast().key()))
+                            : this::end;
+                    writer.write(body, next);
+                }
+            });
+        }
+
+        private void end() {
+            response.end();
+            over();
+        }
+
+        /** The token is gone while its stream lasts: a last line says so, and the body ends without its last chunk. */
+        private void refuse(ApiException refused) {
+            StringBuilder line = new StringBuilder("{\"code\":\"")
+                    .append(refused.code().code())
+                    .append("\",\"detail\":");
+            JsonText.quote(line, String.valueOf(refused.getMessage()));
+            response.write(line.append("}\n").toString())
+                    .onComplete(written -> request.connection().close());
+            over();
+        }
+
+        /** Reads a page, and makes its text on the threads of the scans. */
+        private void merged(
+                ScanRequest scan,
+                long leaderWaitMs,
+                Function<ScanPage, PageText> text,
+                BiConsumer<ScanPage, PageText> then) {
+            if (over) {
+                return;
+            }
+            Executor onLoop = task -> context.runOnContext(now -> task.run());
+            ShardsMerge.Pages each = (shard, part) -> pages.page(shard, part, leaderWaitMs);
+            var unused = ShardsMerge.page(each, map.shards(), scan, onLoop)
+                    .thenCompose(page -> threads.run(() -> text.apply(page))
+                            .thenAcceptAsync(
+                                    body -> {
+                                        if (!over) {
+                                            then.accept(page, body);
+                                        }
+                                    },
+                                    onLoop))
+                    .whenCompleteAsync(
+                            (done, failed) -> {
+                                if (failed != null && !over) {
+                                    fail(failed);
+                                }
+                            },
+                            onLoop);
+        }
+
+        private void fail(Throwable failed) {
+            if (response.headWritten()) {
+                // The client sees a body that ends without its last chunk: the only way to say so now.
+                request.connection().close();
+            } else {
+                response.setChunked(false);
+                ProblemAnswer.send(request, problem(failed));
+            }
+            over();
+        }
+
+        private void over() {
+            if (!over) {
+                over = true;
+                vertx.cancelTimer(timer);
+                if (!line.leave(begin)) {
+                    line.ended();
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package dev.ashlar.store.http.scan;
+
+import java.io.IOException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import jakarta.inject.Singleton;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.ScanPage;
+import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.replica.Replica;
+
+/**
+ * Reads pages of local replicas, and turns pages into bytes and back, on a few platform threads with a bounded queue
+ * (native calls would pin virtual ones).
+ */
+@Singleton
+public class ScanThreads {
+    private static final int THREADS = Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4);
+    private static final int QUEUE_MAX = 1_024;
+
+    private final Executor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            0,
+            TimeUnit.MILLISECONDS,
+            new ArrayBlockingQueue<>(QUEUE_MAX),
+            Thread.ofPlatform().daemon().name("scan-", 0).factory());
+
+    /**
+     * A linearizable page of a local replica, of {@code bytesMax} bytes or a single larger item; fails with
+     * {@link ApiException}. From any thread.
+     */
+    public CompletableFuture<ScanPage> page(Replica replica, ScanRequest request, int bytesMax) {
+        CompletableFuture<Boolean> ready = new CompletableFuture<>();
+        if (replica.group().leaseValid()) {
+            ready.complete(true);
+        } else {
+            replica.group()
+                    .readBarrier(
+                            () -> ready.complete(true),
+                            failure -> ready.completeExceptionally(new ApiException(
+                                    ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));
+        }
+        return ready.thenCompose(now -> read(replica, request, bytesMax));
+    }
+
+    private CompletableFuture<ScanPage> read(Replica replica, ScanRequest request, int bytesMax) {
+        return run(() -> {
+            try {
+                return replica.kv().scan(request, bytesMax);
+            } catch (IOException unreadable) {
+                throw new ApiException(
+                        ErrorCode.NO_LEADER,
+                        "this replica of shard " + replica.shard() + " cannot be read; another one will answer soon: "
+                                + unreadable.getMessage(),
+                        1_000);
+            } catch (RuntimeException bug) {
+                throw new ApiException(
+                        ErrorCode.INTERNAL, "shard " + replica.shard() + " cannot be read: " + bug.getMessage());
+            }
+        });
+    }
+
+    /**
+     * Runs what takes too long for an event loop; fails with what it throws, or when too much waits. From any thread.
+     */
+    <T> CompletableFuture<T> run(Supplier<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            threads.execute(() -> {
+                try {
+                    result.complete(work.get());
+                } catch (RuntimeException failed) {
+                    result.completeExceptionally(failed);
+                }
+            });
+        } catch (RejectedExecutionException full) {
+            result.completeExceptionally(
+                    new ApiException(ErrorCode.TOO_MANY_REQUESTS, "too many scans run at the moment", 1_000));
+        }
+        return result;
+    }
+}

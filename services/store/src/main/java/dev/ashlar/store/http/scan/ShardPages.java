@@ -1,0 +1,207 @@
+package dev.ashlar.store.http.scan;
+
+import java.io.IOException;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Context;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.Forwarded;
+import dev.ashlar.store.forward.Forwarder;
+import dev.ashlar.store.forward.LeaderWait;
+import dev.ashlar.store.forward.Leaders;
+import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KvFrames;
+import dev.ashlar.store.kv.ScanPage;
+import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
+
+/**
+ * A linearizable page of any shard: from the local replica when it votes, else from the leader. Whoever reads it keeps
+ * to the share of the shard. Call on an event loop.
+ */
+@Singleton
+public class ShardPages {
+    /** The type of a page as bytes ({@link KvFrames#page}). Earlier versions answer JSON whatever is asked for. */
+    static final String FRAMES = "application/vnd.ashlar.page";
+
+    private final Vertx vertx;
+    private final ClusterMap map;
+    private final Replicas replicas;
+    private final ScanThreads threads;
+    private final Leaders leaders;
+    private final Forwarder forwarder;
+    private final Membership membership;
+    private final ObjectMapper json;
+
+    @Inject
+    ShardPages(
+            Vertx vertx,
+            ClusterMap map,
+            Replicas replicas,
+            ScanThreads threads,
+            Leaders leaders,
+            Forwarder forwarder,
+            Membership membership,
+            ObjectMapper json) {
+        this.vertx = vertx;
+        this.map = map;
+        this.replicas = replicas;
+        this.threads = threads;
+        this.leaders = leaders;
+        this.forwarder = forwarder;
+        this.membership = membership;
+        this.json = json;
+    }
+
+    /**
+     * A page of a shard that has a leader, now or within {@code waitMsMax}: a page changes nothing, and can be asked
+     * for anywhere. Its items expire by the wall clock of this process ({@link #byWallClock}). Fails with
+     * {@link ApiException}.
+     */
+    CompletableFuture<ScanPage> page(int shard, ScanRequest request, long waitMsMax) {
+        CompletableFuture<ScanPage> page = new CompletableFuture<>();
+        ask(shard, request, new LeaderWait(vertx, waitMsMax), vertx.getOrCreateContext(), page);
+        return page;
+    }
+
+    private void ask(int shard, ScanRequest request, LeaderWait wait, Context loop, CompletableFuture<ScanPage> page) {
+        Replica replica = replicas.of(shard);
+        page(replica, shard, request, loop).whenComplete((read, failed) -> {
+            if (failed == null) {
+                page.complete(read);
+            } else {
+                loop.runOnContext(now -> {
+                    if (!isLeaderless(failed) || !wait.retry(() -> ask(shard, request, wait, loop, page))) {
+                        page.completeExceptionally(failed);
+                    }
+                });
+            }
+        });
+    }
+
+    private CompletableFuture<ScanPage> page(Replica replica, int shard, ScanRequest request, Context loop) {
+        if (replica != null && replica.leads()) {
+            return local(replica, request).thenApply(own -> byWallClock(own, OptionalLong.of(replica.nowMs())));
+        }
+        return replica != null && replica.mayAnswerReads()
+                ? ofFollower(replica, request, loop)
+                : remote(shard, request);
+    }
+
+    /** Asks the leader when this replica cannot answer, or an item has a ttl: only the leader knows the shard's time. */
+    private CompletableFuture<ScanPage> ofFollower(Replica replica, ScanRequest request, Context loop) {
+        return local(replica, request)
+                .handleAsync(
+                        (own, failed) -> failed == null && !hasTtl(own)
+                                ? CompletableFuture.completedFuture(own)
+                                : remote(replica.shard(), request),
+                        task -> loop.runOnContext(now -> task.run()))
+                .thenCompose(Function.identity());
+    }
+
+    private static boolean hasTtl(ScanPage page) {
+        return page.items().stream().anyMatch(item -> item.expiresAtMs() != 0);
+    }
+
+    private static boolean isLeaderless(Throwable failed) {
+        Throwable cause = failed instanceof CompletionException ? failed.getCause() : failed;
+        return cause instanceof ApiException problem && problem.code() == ErrorCode.NO_LEADER;
+    }
+
+    /** The page of a shard that this store leads; no leader otherwise. */
+    CompletableFuture<ScanPage> localPage(int shard, ScanRequest request) {
+        Replica replica = replicas.of(shard);
+        return replica != null && replica.leads()
+                ? local(replica, request)
+                : CompletableFuture.failedFuture(LeaderWait.noLeader(shard, "this store does not lead it"));
+    }
+
+    /** The time of a shard that this store leads, by which the items of {@link #localPage} expire. */
+    OptionalLong shardTimeMs(int shard) {
+        Replica replica = replicas.of(shard);
+        return replica != null && replica.leads() ? OptionalLong.of(replica.nowMs()) : OptionalLong.empty();
+    }
+
+    /**
+     * The same page with items that expire by the wall clock: each shard has a time of its own, and a list merges
+     * several. When the time of the shard is not known, since its leader is of an earlier version, nothing is said of
+     * when items expire.
+     */
+    static ScanPage byWallClock(ScanPage page, OptionalLong shardTimeMs) {
+        if (!hasTtl(page)) {
+            return page;
+        }
+        long aheadMs = System.currentTimeMillis() - shardTimeMs.orElse(0);
+        return new ScanPage(
+                page.items().stream()
+                        .map(item -> item.expiresAtMs() == 0
+                                ? item
+                                : new Item(
+                                        item.key(),
+                                        item.value(),
+                                        item.contentType(),
+                                        item.revision(),
+                                        item.createRevision(),
+                                        shardTimeMs.isPresent() ? item.expiresAtMs() + aheadMs : 0))
+                        .toList(),
+                page.more());
+    }
+
+    private CompletableFuture<ScanPage> local(Replica replica, ScanRequest request) {
+        return threads.page(replica, request, ShardsMerge.shareBytes(map.shards()));
+    }
+
+    private CompletableFuture<ScanPage> remote(int shard, ScanRequest request) {
+        String address = leaders.address(shard);
+        if (address.isEmpty()) {
+            return CompletableFuture.failedFuture(LeaderWait.noLeader(shard, "it may be electing one"));
+        }
+        CompletableFuture<Forwarded> result = new CompletableFuture<>();
+        forwarder.send(
+                shard,
+                address,
+                HttpMethod.GET,
+                "/internal/v1/shards/" + shard + "/scan?" + ScanParameters.format(request),
+                MultiMap.caseInsensitiveMultiMap()
+                        .set(Headers.FORWARDED, membership.name())
+                        .set(HttpHeaders.ACCEPT, FRAMES),
+                null,
+                result::complete);
+        return result.thenCompose(answer -> threads.run(() -> read(shard, answer)));
+    }
+
+    private ScanPage read(int shard, Forwarded result) {
+        if (!(result instanceof Forwarded.Answered answer)) {
+            throw LeaderWait.noLeader(shard, "the store that leads it gave no answer");
+        }
+        if (answer.status() != 200) {
+            throw LeaderWait.noLeader(shard, "leadership is moving");
+        }
+        byte[] body = answer.body().getBytes();
+        try {
+            ScanPage page = FRAMES.equals(answer.headers().get(HttpHeaders.CONTENT_TYPE))
+                    ? KvFrames.readPage(body).orElseThrow(() -> new IllegalArgumentException("the bytes are no page"))
+                    : json.readValue(body, ScanPageWire.class).toPage();
+            String timeMs = answer.headers().get(Headers.SHARD_TIME_MS);
+            return byWallClock(page, timeMs == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(timeMs)));
+        } catch (IOException | RuntimeException garbled) {
+            throw new ApiException(ErrorCode.INTERNAL, "the leader of shard " + shard + " gave no valid page");
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.ashlar.store.watch;
+
+import dev.ashlar.store.kv.HistoryEvent;
+
+/**
+ * Choice of the events that a watch wants, and their encoding. Watches with equal filters share the encoded bytes.
+ *
+ * @param text the prefix, or the key when {@code exact}
+ * @param shard the only shard that the watch concerns; -1 for all
+ */
+public record Filter(String text, boolean exact, int shard, Encoding encoding) {
+    /**
+     * Encoding of events. Its methods are pure. Each encoding has a single instance, since that is part of a filter's
+     * identity.
+     */
+    public interface Encoding {
+        void event(StringBuilder out, int shard, HistoryEvent event, String cursor);
+
+        /** Writes a heartbeat: there are no further events up to the cursor. */
+        void progress(StringBuilder out, String cursor);
+    }
+
+    boolean wants(int ofShard, HistoryEvent event) {
+        return (shard < 0 || shard == ofShard)
+                && (event.kind() == HistoryEvent.Kind.PUT || event.kind() == HistoryEvent.Kind.DELETE)
+                && (exact ? event.key().equals(text) : event.key().startsWith(text));
+    }
+
+    boolean concerns(int ofShard) {
+        return shard < 0 || shard == ofShard;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.ashlar.store.forward;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+import io.vertx.core.Context;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.replica.Replicas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Results of requests to a real server that answers, does not answer, or does not exist. */
+class ForwarderTest {
+    private static final int SECONDS_MAX = 30;
+
+    private final Vertx vertx = Vertx.vertx();
+    private final CompletableFuture<Void> arrived = new CompletableFuture<>();
+    private volatile long answersAfterMs;
+    private volatile boolean moved;
+    private volatile String sentTo = "";
+
+    @AfterEach
+    void close() {
+        vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+
+    @Test
+    void anAnswerWithinTheGraceCountsWhoeverLeadsByThen() throws Exception {
+        answersAfterMs = AwaitedAnswers.GRACE_MS / 2;
+        moved = true;
+        assertThat(send(server()).get(SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(Forwarded.Answered.class, answer -> {
+                    assertThat(answer.status()).isEqualTo(200);
+                    assertThat(answer.body()).isEqualTo(Buffer.buffer("here"));
+                });
+    }
+
+    /**
+     * Regression: a request forwarded to a leader that was cut off waited 5 s or more, although another store led
+     * long before.
+     */
+    @Test
+    void aStoreThatStandsStillIsWaitedForNoLongerOnceAnotherOneLeads() throws Exception {
+        CompletableFuture<Forwarded> result = send(server());
+        arrived.get(SECONDS_MAX, TimeUnit.SECONDS);
+        assertThat(result).isNotDone();
+        moved = true;
+        // Far below the general timeout for an answer, which also applies to the request.
+        assertThat(result.get(4, TimeUnit.SECONDS)).isInstanceOf(Forwarded.Lost.class);
+    }
+
+    @Test
+    void aStoreWhoseAnswerIsAwaitedForLongCountsAsSilent() throws Exception {
+        int port = server();
+        Forwarder forwarder = forwarder(vertx);
+        Context loop = vertx.getOrCreateContext();
+        CompletableFuture<String> asked = new CompletableFuture<>();
+        CompletableFuture<Forwarded> result = send(loop, forwarder, port);
+        assertThat(leaderOf(loop, forwarder)).as("just sent").isEqualTo("the reported leader");
+        vertx.setPeriodic(
+                50,
+                timer -> loop.runOnContext(now -> {
+                    if (forwarder.leaderOf(3).equals("another voter")) {
+                        asked.complete("another voter");
+                    }
+                }));
+        assertThat(asked.get(SECONDS_MAX, TimeUnit.SECONDS)).isEqualTo("another voter");
+        assertThat(result).isNotDone();
+    }
+
+    private static String leaderOf(Context loop, Forwarder forwarder) throws Exception {
+        CompletableFuture<String> address = new CompletableFuture<>();
+        loop.runOnContext(now -> address.complete(forwarder.leaderOf(3)));
+        return address.get(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void nothingIsSentWithoutAConnection() throws Exception {
+        int port = server();
+        vertx.close().toCompletionStage().toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
+        Vertx other = Vertx.vertx();
+        try {
+            assertThat(send(other, port).get(SECONDS_MAX, TimeUnit.SECONDS)).isInstanceOf(Forwarded.NotSent.class);
+        } finally {
+            other.close().toCompletionStage().toCompletableFuture().join();
+        }
+    }
+
+    private int server() throws Exception {
+        HttpServer server = vertx.createHttpServer().requestHandler(request -> {
+            arrived.complete(null);
+            if (answersAfterMs > 0) {
+                vertx.setTimer(answersAfterMs, now -> request.response().end("here"));
+            }
+        });
+        return server.listen(0, "127.0.0.1")
+                .toCompletionStage()
+                .toCompletableFuture()
+                .get(SECONDS_MAX, TimeUnit.SECONDS)
+                .actualPort();
+    }
+
+    private CompletableFuture<Forwarded> send(int port) {
+        return send(vertx, port);
+    }
+
+    private CompletableFuture<Forwarded> send(Vertx from, int port) {
+        return send(from.getOrCreateContext(), forwarder(from), port);
+    }
+
+    private Forwarder forwarder(Vertx from) {
+        Leaders leaders = new Leaders(new ClusterMap(), new Replicas()) {
+            @Override
+            boolean hasMovedFrom(int shard, String address, String before) {
+                return moved;
+            }
+
+            @Override
+            String address(int shard, Predicate<String> silent) {
+                return silent.test(sentTo) ? "another voter" : "the reported leader";
+            }
+        };
+        return new Forwarder(from, Access.of("auto", Optional.empty(), Optional.empty(), "127.0.0.1"), leaders);
+    }
+
+    private CompletableFuture<Forwarded> send(Context loop, Forwarder forwarder, int port) {
+        sentTo = "127.0.0.1:" + port;
+        CompletableFuture<Forwarded> result = new CompletableFuture<>();
+        loop.runOnContext(now -> forwarder.send(
+                3,
+                sentTo,
+                HttpMethod.PUT,
+                "/v1/kv/a",
+                MultiMap.caseInsensitiveMultiMap(),
+                Buffer.buffer("b"),
+                result::complete));
+        return result;
+    }
+}

@@ -1,0 +1,134 @@
+package dev.ashlar.store.http;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.Random;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RequestHeadTest {
+    private static final String PUT = "PUT /v1/kv/a%20b HTTP/1.1|HOST: store-0.store:8080|Content-Length:  12 |"
+            + "Authorization: Bearer t|Content-Type: text/plain|Accept: */*|Connection: Keep-Alive||";
+
+    private static byte[] bytes(String lines) {
+        return lines.replace("|", "\r\n").getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static RequestHead.Parsed parse(String lines) {
+        return RequestHead.parse(bytes(lines), bytes(lines).length);
+    }
+
+    @Test
+    void aPlainHeadIsReadOnceItIsWhole() {
+        byte[] bytes = bytes(PUT);
+
+        for (int length = 0; length < bytes.length; length++) {
+            assertThat(RequestHead.parse(bytes, length)).isEqualTo(RequestHead.NoHead.INCOMPLETE);
+        }
+
+        assertThat(parse(PUT + "body\n"))
+                .isEqualTo(new RequestHead.Whole(new RequestHead(
+                        "PUT",
+                        "/v1/kv/a%20b",
+                        bytes.length,
+                        12,
+                        Optional.of("Bearer t"),
+                        Optional.of("text/plain"),
+                        true)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "Host: a|Host: a|",
+                "Host: a b|",
+                "Host: a:65536|",
+                "Host: a|If-Match: *|",
+                "Host: a|Origin: http://page.test|",
+                "Host: a|Ashlar-Forwarded: store-1|",
+                "Host: a|Authorization: a|Authorization: b|",
+                "Host: a|Content-Type: a|Content-Type: b|",
+            })
+    void otherHeadersMayChangeTheMeaning(String headers) {
+        RequestHead.Whole whole = (RequestHead.Whole) parse("GET / HTTP/1.1|" + headers + "|");
+
+        assertThat(whole.head().isPlain()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "|GET / HTTP/1.1||",
+                "GET / HTTP/1.0||",
+                "GET  / HTTP/1.1||",
+                "GET / x HTTP/1.1||",
+                "GET HTTP/1.1||",
+                "GET / HTTP/1.1\n\n",
+                "GET /\u00e4 HTTP/1.1||",
+                "GET / HTTP/1.1|Host : a||",
+                "GET / HTTP/1.1|Host: a| folded||",
+                "GET / HTTP/1.1|Host:\ta||",
+                "GET / HTTP/1.1|Connection: close||",
+                "GET / HTTP/1.1|Upgrade: h2c||",
+                "PUT / HTTP/1.1|Expect: 100-continue||",
+                "PUT / HTTP/1.1|Transfer-Encoding: chunked||",
+                "PUT / HTTP/1.1|Content-Length: 1|Content-Length: 1||",
+                "PUT / HTTP/1.1|Content-Length: +1||",
+                "PUT / HTTP/1.1|Content-Length: 4294967297||",
+            })
+    void onlyAFullParserKnowsWhereOtherRequestsEnd(String head) {
+        assertThat(parse(head)).isEqualTo(RequestHead.NoHead.UNUSUAL);
+    }
+
+    @Test
+    void aLongHeadIsUnusual() {
+        assertThat(parse("GET /" + "x".repeat(RequestHead.BYTES_MAX))).isEqualTo(RequestHead.NoHead.UNUSUAL);
+    }
+
+    @Test
+    void theDecoderReadsEveryPlainRequestAlike() {
+        Random random = new Random(1);
+        byte[] odd = bytes("| \t:0;,\0a");
+        int compared = 0;
+        for (int round = 0; round < 10_000; round++) {
+            byte[] bytes = bytes(PUT + "x".repeat(2_000));
+            for (int i = random.nextInt(2); i >= 0; i--) {
+                bytes[random.nextInt(bytes(PUT).length)] = odd[random.nextInt(odd.length)];
+            }
+            if (RequestHead.parse(bytes, bytes.length) instanceof RequestHead.Whole(RequestHead head)
+                    && head.isPlain()
+                    && head.method().equals("PUT")) {
+                compare(head, bytes);
+                compared++;
+            }
+        }
+        assertThat(compared).isGreaterThan(500);
+    }
+
+    private static void compare(RequestHead head, byte[] bytes) {
+        EmbeddedChannel decoder = new EmbeddedChannel(new HttpRequestDecoder(), new HttpObjectAggregator(2_000));
+        int length = head.bytes() + head.bodyBytes();
+        assertThat(decoder.writeInbound(Unpooled.wrappedBuffer(bytes, 0, length - 1)))
+                .as("ends earlier")
+                .isFalse();
+        decoder.writeInbound(Unpooled.wrappedBuffer(bytes, length - 1, 1));
+        FullHttpRequest request = decoder.readInbound();
+        assertThat(request.decoderResult().isSuccess()).isTrue();
+        assertThat(request.uri()).isEqualTo(head.target());
+        assertThat(request.headers().get("authorization"))
+                .isEqualTo(head.authorization().orElse(null));
+        assertThat(request.headers().get("content-type"))
+                .isEqualTo(head.contentType().orElse(null));
+        request.release();
+    }
+}

@@ -1,0 +1,191 @@
+package dev.ashlar.store.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The decoder is a handler that passes bytes on, so a test sees what it would get. */
+class ShortcutTest {
+    private static final String HEAD = "PUT /wanted HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\n";
+    private static final String WANTED = HEAD + "body";
+    private static final String OTHER = WANTED.replace("wanted", "other");
+
+    private final EmbeddedChannel channel = new EmbeddedChannel();
+    private final List<String> bodies = new ArrayList<>();
+    private Shortcut.Reply reply;
+    private int requestsRead;
+
+    @BeforeEach
+    void connect() {
+        channel.freezeTime();
+        channel.pipeline()
+                .addLast("first", new ChannelInboundHandlerAdapter())
+                .addLast("httpDecoder", new ChannelInboundHandlerAdapter())
+                .addLast("httpEncoder", new HttpResponseEncoder());
+        Shortcut.Taker taker = new Shortcut.Taker() {
+            @Override
+            public boolean wants(RequestHead head) {
+                return head.target().equals("/wanted");
+            }
+
+            @Override
+            public void take(Channel from, RequestHead head, byte[] body, Shortcut.Reply outcome) {
+                bodies.add(new String(body, US_ASCII));
+                reply = outcome;
+            }
+        };
+        Shortcut.add(channel.pipeline().firstContext(), taker, () -> requestsRead++);
+    }
+
+    private void send(String bytes) {
+        channel.writeInbound(Unpooled.copiedBuffer(bytes, US_ASCII));
+    }
+
+    private String decoded() {
+        StringBuilder all = new StringBuilder();
+        for (ByteBuf part; (part = channel.readInbound()) != null; part.release()) {
+            all.append(part.toString(US_ASCII));
+        }
+        return all.toString();
+    }
+
+    private void answerByDecoder() {
+        channel.writeOutbound(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK));
+        channel.releaseOutbound();
+    }
+
+    private void answer() {
+        reply.answer("head ".getBytes(US_ASCII), "body".getBytes(US_ASCII));
+    }
+
+    private boolean hasLeft() {
+        return channel.pipeline().get(Shortcut.class) == null;
+    }
+
+    @Test
+    void aRequestIsTakenHoweverItsBytesAreCut() {
+        WANTED.chars().forEach(one -> send(Character.toString(one)));
+        answer();
+
+        assertThat(bodies).containsExactly("body");
+        assertThat(requestsRead).isOne();
+        assertThat(channel.<ByteBuf>readOutbound().toString(US_ASCII)).isEqualTo("head body");
+        channel.advanceTimeBy(1, TimeUnit.MINUTES);
+        channel.runPendingTasks();
+        assertThat(decoded()).isEmpty();
+    }
+
+    @Test
+    void requestsOfBothWaysShareAConnection() {
+        send(OTHER);
+        answerByDecoder();
+        send(WANTED);
+        reply.giveBack();
+        answerByDecoder();
+        send(WANTED);
+
+        assertThat(decoded()).isEqualTo(OTHER + WANTED);
+        assertThat(bodies).hasSize(2);
+    }
+
+    @Test
+    void aBodyThatLooksLikeARequestStaysABodyAfterAnEarlyAnswer() {
+        String head = "PUT /other HTTP/1.1\r\nContent-Length: " + WANTED.length() + "\r\n\r\n";
+        send(head);
+        answerByDecoder();
+
+        send(WANTED);
+
+        assertThat(decoded()).isEqualTo(head + WANTED);
+        assertThat(bodies).isEmpty();
+        assertThat(hasLeft()).isFalse();
+    }
+
+    @Test
+    void aSlowBodyGoesToTheDecoder() {
+        send(HEAD + "bo");
+        assertThat(decoded()).isEmpty();
+
+        channel.advanceTimeBy(Shortcut.BODY_WAIT_MS, TimeUnit.MILLISECONDS);
+        channel.runPendingTasks();
+        send("dy");
+
+        assertThat(decoded()).isEqualTo(WANTED);
+        assertThat(bodies).isEmpty();
+    }
+
+    @Test
+    void aRequestBehindATakenOneWaitsForItsAnswer() {
+        send(WANTED);
+        send(OTHER);
+        assertThat(decoded()).isEmpty();
+        assertThat(channel.config().isAutoRead()).isFalse();
+
+        answer();
+
+        assertThat(decoded()).isEqualTo(OTHER);
+        assertThat(channel.config().isAutoRead()).isTrue();
+    }
+
+    @Test
+    void aRequestThatIsGivenBackKeepsItsPlace() {
+        send(WANTED);
+        send(OTHER);
+
+        reply.giveBack();
+
+        assertThat(decoded()).isEqualTo(WANTED + OTHER);
+    }
+
+    @Test
+    void noRequestOvertakesOneAtTheDecoder() {
+        send(OTHER);
+        send(WANTED);
+
+        assertThat(decoded()).isEqualTo(OTHER + WANTED);
+        assertThat(hasLeft()).isTrue();
+    }
+
+    @Test
+    void requestsInOnePacketGoToTheDecoder() {
+        send(WANTED + WANTED);
+
+        assertThat(decoded()).isEqualTo(WANTED + WANTED);
+        assertThat(bodies).isEmpty();
+    }
+
+    @Test
+    void nothingIsTakenBehindAnUnusualRequest() {
+        String chunked = "PUT /wanted HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n";
+        send(chunked);
+        answerByDecoder();
+        send(WANTED);
+
+        assertThat(decoded()).isEqualTo(chunked + WANTED);
+    }
+
+    @Test
+    void aClientThatHasGoneGetsNothing() {
+        send(WANTED);
+        var unused = channel.close();
+
+        answer();
+
+        assertThat(channel.outboundMessages()).isEmpty();
+    }
+}

@@ -1,0 +1,37 @@
+package dev.ashlar.store.http.scan;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+import org.junit.jupiter.api.Test;
+
+import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.ScanPage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ShardPagesTest {
+    private static final ScanPage PAGE = new ScanPage(List.of(item("a", 5_000), item("b", 0)), true);
+
+    /** The time of a shard stands still while it has no leader, so it may be hours behind. */
+    @Test
+    void itemsExpireByTheWallClockWhateverTheTimeOfTheirShard() {
+        long beforeMs = System.currentTimeMillis();
+        ScanPage page = ShardPages.byWallClock(PAGE, OptionalLong.of(2_000));
+
+        assertThat(page.items().getFirst().expiresAtMs())
+                .isBetween(beforeMs + 3_000, System.currentTimeMillis() + 3_000);
+        assertThat(page.items().getLast().expiresAtMs()).isZero();
+        assertThat(page.more()).isTrue();
+    }
+
+    @Test
+    void nothingIsSaidWhenTheTimeOfTheShardIsNotKnown() {
+        assertThat(ShardPages.byWallClock(PAGE, OptionalLong.empty()).items())
+                .allMatch(item -> item.expiresAtMs() == 0);
+    }
+
+    private static Item item(String key, long expiresAtMs) {
+        return new Item(key, new byte[0], "", 1, 1, expiresAtMs);
+    }
+}
