@@ -109,7 +109,7 @@ install-client: jdk ## Put the Java client into the local Maven repository, for 
 	$(MVN) -q -DskipTests -Dquick -Psources flatten:flatten install -pl services/lib/client -am
 
 format: jdk ## Format the code and sort imports
-	$(MVN) -q -Pmeasure spotless:apply
+	$(MVN) -q spotless:apply
 
 settings: jdk ## Write the settings of the configuration classes to docs/settings.md
 	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=SettingsPageTest \
@@ -127,14 +127,13 @@ BENCH_ROUNDS ?= 2
 BENCH_TARGETS ?= ashlar-1,native-1,etcd-grpc
 BENCH_ARGS ?=
 BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
-	"$(JDK)/bin/java" -jar $(wildcard services/tools/benchmarks/target/ashlar-measure-*.jar)
+	"$(JDK)/bin/java" -jar $(wildcard services/tools/benchmarks/target/ashlar-benchmarks-*.jar)
 
 .PHONY: measure test-measure
 measure: build
-	@$(MVN) -q -DskipTests -Dquick -Pmeasure package -pl services/tools/benchmarks -am
 
 test-measure: jdk ## Quality gates and tests of the benchmarks, which the normal build leaves out
-	$(MVN) -q -Pmeasure test -pl services/tools/benchmarks -am -Dtest='dev/ashlar/measure/**/*Test' -Dsurefire.failIfNoSpecifiedTests=false
+	$(MVN) -q test -pl services/tools/benchmarks -am -Dtest='dev/ashlar/measure/**/*Test' -Dsurefire.failIfNoSpecifiedTests=false
 
 .PHONY: bench-etcd
 

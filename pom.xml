@@ -11,12 +11,13 @@
   <modules>
     <module>services/lib/common</module>
     <module>services/lib/raft</module>
-    <module>services/lib/server</module>
     <module>services/lib/etcd</module>
+    <module>services/lib/server</module>
+    <module>services/lib/client</module>
     <module>services/store</module>
     <module>services/coordinator</module>
-    <module>services/lib/client</module>
     <module>services/tools/cli</module>
+    <module>services/tools/benchmarks</module>
     <module>services/tests/acceptance</module>
   </modules>
 
@@ -283,13 +284,6 @@
   </build>
 
   <profiles>
-    <!-- The figures of docs/benchmarks.md. Users have the load generator alone. -->
-    <profile>
-      <id>measure</id>
-      <modules>
-        <module>services/tools/benchmarks</module>
-      </modules>
-    </profile>
     <!-- Quality gates that cost time; -Dquick leaves them out of an inner loop, never out of CI. -->
     <profile>
       <id>gates</id>

@@ -7,7 +7,7 @@
     <version>${revision}</version>
     <relativePath>../../../pom.xml</relativePath>
   </parent>
-  <artifactId>ashlar-measure</artifactId>
+  <artifactId>ashlar-benchmarks</artifactId>
   <description>The figures of docs/benchmarks.md: clusters that are started, loaded and compared with etcd.</description>
 
   <dependencies>

@@ -66,7 +66,8 @@ class ProgramsTest {
         file("checkout/services/store/target/" + ROCKSDB);
         Path jar = file("checkout/services/store/target/quarkus-app/quarkus-run.jar");
 
-        for (Path running : new Path[] {Path.of("/jdk/bin/java"), checkout.resolve("services/tools/cli/target/ashlar")}) {
+        for (Path running :
+                new Path[] {Path.of("/jdk/bin/java"), checkout.resolve("services/tools/cli/target/ashlar")}) {
             Programs programs = Programs.find(running, checkout.resolve("services/store"));
 
             assertThat(programs).isEqualTo(new Programs(checkout));

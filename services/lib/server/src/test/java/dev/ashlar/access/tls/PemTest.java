@@ -56,8 +56,8 @@ class PemTest {
     }
 
     private static void make(Path to, String rotate) throws Exception {
-        ProcessBuilder script =
-                new ProcessBuilder("bash", "../../../gitops/components/tls/make-certificates", to.toString(), "localhost");
+        ProcessBuilder script = new ProcessBuilder(
+                "bash", "../../../gitops/components/tls/make-certificates", to.toString(), "localhost");
         script.environment().put("ROTATE", rotate);
         assertThat(script.inheritIO().start().waitFor()).isZero();
     }

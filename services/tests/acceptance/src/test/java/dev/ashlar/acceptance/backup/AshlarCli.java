@@ -50,7 +50,8 @@ public final class AshlarCli {
         String java = System.getProperty("java.home");
         List<String> command = new ArrayList<>(
                 Boolean.getBoolean("ashlar.acceptance.native")
-                        ? List.of(home.resolve("services/tools/cli/target/ashlar").toString())
+                        ? List.of(
+                                home.resolve("services/tools/cli/target/ashlar").toString())
                         : List.of(
                                 Path.of(java, "bin", "java").toString(),
                                 "-XX:+UseSerialGC",
@@ -58,7 +59,8 @@ public final class AshlarCli {
                                 "--enable-native-access=ALL-UNNAMED",
                                 "-Dashlar.home=" + home,
                                 "-jar",
-                                home.resolve("services/tools/cli/target/ashlar.jar").toString()));
+                                home.resolve("services/tools/cli/target/ashlar.jar")
+                                        .toString()));
         Stream.of(arguments).map(Object::toString).forEach(command::add);
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);

@@ -215,8 +215,8 @@ class ClientThroughLeaderKillTest {
     @Test
     void theExampleIsTheDocumentedOne() throws IOException {
         Path home = LocalCluster.home();
-        String source = Files.readString(
-                home.resolve("services/tests/acceptance/src/test/java/dev/ashlar/acceptance/client/ClientExample.java"));
+        String source = Files.readString(home.resolve(
+                "services/tests/acceptance/src/test/java/dev/ashlar/acceptance/client/ClientExample.java"));
         String example = source.substring(
                 source.indexOf("// example begins") + "// example begins".length(), source.indexOf("// example ends"));
         assertThat(Files.readString(home.resolve("docs/clients.md")).replaceAll("\\s+", ""))
