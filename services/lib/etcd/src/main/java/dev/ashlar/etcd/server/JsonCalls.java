@@ -7,7 +7,6 @@ import java.util.Optional;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
@@ -17,10 +16,7 @@ import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
-/**
- * The JSON gateway of etcd's API, and the pages beside it that tools ask for: {@code /version}, {@code /health}, {@code
- * /livez} and {@code /readyz}. Belongs to one event loop.
- */
+/** The JSON gateway of etcd's API. Belongs to one event loop. */
 final class JsonCalls {
     /** Base64 and names make a request longer than its message. */
     private static final int BODY_BYTES_MAX = 2 * Checks.REQUEST_BYTES_MAX;
@@ -43,7 +39,7 @@ final class JsonCalls {
     void handle(Exchange request) {
         Optional<Method> method = Method.at(request.path());
         if (method.isEmpty()) {
-            page(request);
+            new Pages(backend).handle(request);
         } else if (!request.method().equals("POST")) {
             Refusals.send(request, EtcdError.NOT_SERVED);
         } else {
@@ -123,51 +119,5 @@ final class JsonCalls {
             error.ifPresent(problem -> line("error", Refusals.problem(problem)));
             request.end();
         }
-    }
-
-    // ---- Pages
-
-    private void page(Exchange request) {
-        String path = request.path();
-        switch (path) {
-            case "/version" ->
-                Refusals.json(
-                        request,
-                        200,
-                        new JsonObject()
-                                .put("etcdserver", Backend.VERSION)
-                                .put("etcdcluster", Backend.VERSION)
-                                .encode());
-            case "/health" ->
-                backend.current()
-                        .onComplete(current -> Refusals.json(
-                                request,
-                                current.succeeded() ? 200 : 503,
-                                new JsonObject()
-                                        .put("health", String.valueOf(current.succeeded()))
-                                        .put(
-                                                "reason",
-                                                current.succeeded()
-                                                        ? ""
-                                                        : Refusals.errorOf(current.cause())
-                                                                .text())
-                                        .encode()));
-            case "/livez" -> text(request, 200, "ok");
-            case "/readyz" ->
-                backend.current()
-                        .onSuccess(current -> text(request, 200, "ok"))
-                        .onFailure(unknown -> text(request, 503, "no leader"));
-            default -> {
-                if (path.startsWith("/v3")) {
-                    Refusals.json(request, 404, Refusals.problem(5, "Not Found"));
-                } else {
-                    text(request, 404, "404 page not found");
-                }
-            }
-        }
-    }
-
-    private static void text(Exchange request, int status, String line) {
-        request.answer(status, "text/plain; charset=utf-8", (line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }
