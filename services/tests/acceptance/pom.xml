@@ -12,6 +12,7 @@
 
   <properties>
     <acceptance.forks>2</acceptance.forks>
+    <acceptance.skip>false</acceptance.skip>
   </properties>
 
   <dependencies>
@@ -66,6 +67,8 @@
         <configuration>
           <!-- Test classes at the same time: their processes wait more than they work. -->
           <forkCount>${acceptance.forks}</forkCount>
+          <skip>${acceptance.skip}</skip>
+          <groups>${acceptance.tags}</groups>
           <systemPropertyVariables combine.self="override"/>
         </configuration>
       </plugin>

@@ -2,9 +2,9 @@ package dev.ashlar.acceptance.cli;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * readable errors. The tests of the module cli cover the jar.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@EnabledIfSystemProperty(named = "ashlar.acceptance.native", matches = "true")
+@Tag("native")
 class CommandLineTest {
     private LocalCluster cluster;
     private String stores;

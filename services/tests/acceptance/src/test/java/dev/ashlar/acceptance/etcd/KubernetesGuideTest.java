@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import dev.ashlar.launch.LocalProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The options of the guide in a real API server of Kubernetes, {@code KUBE_APISERVER}, with tokens and TLS. */
+@Tag("programs")
 class KubernetesGuideTest {
     private static final String OBJECTS = "/api/v1/namespaces/default/configmaps";
     private static final String TOKEN = "token-of-the-test";

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The configuration of the guide in a real Patroni, {@code PATRONI}, with the programs of PostgreSQL in {@code POSTGRES_BIN}.
  * PostgreSQL does not run as root, so root starts it as the user {@code nobody}.
  */
+@Tag("programs")
 class PatroniGuideTest {
     /** Settings beside those of the guide, with the shortest times that Patroni takes. */
     private static final String REST = """

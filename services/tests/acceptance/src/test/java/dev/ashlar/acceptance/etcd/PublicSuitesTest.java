@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ServerProcess;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * is a program that takes the names of suites, and the server in {@code ENDPOINT}. {@code -Dashlar.etcd.suites} has the names,
  * with commas.
  */
+@Tag("suites")
 class PublicSuitesTest {
     private static final String PROGRAM = "ETCD_SUITES";
     private static final String SUITES = System.getProperty("ashlar.etcd.suites", "clients,gateway,etcdctl");

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ClusterSize;
@@ -36,7 +36,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * until every shard has all its replicas on the right stores, the slowest request, and the longest time without an
  * acknowledged write of a shard. {@code make bench-operations} writes the table into docs/benchmarks.md.
  */
-@EnabledIfSystemProperty(named = "ashlar.acceptance.operations", matches = "true")
+@Tag("benchmark")
 class OperationsTest {
     private static final int CLIENTS = Integer.getInteger("ashlar.acceptance.clients", 16);
     private static final ClusterSize SIZE = new ClusterSize(5, 3, 6);

@@ -1,0 +1,124 @@
+# The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
+
+TEST_SUITES := all modules acceptance quick campaigns release histories contract etcd etcd-long etcd-programs native dist fresh
+.PHONY: $(TEST_SUITES:%=test-%) test-measure drills
+
+CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
+
+# Test classes at the same time: their processes wait more than they work.
+FORKS ?= 2
+ACCEPTANCE = $(MVN) -Dquick test -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false -Dacceptance.forks=$(FORKS)
+ON_NATIVE = $(if $(NATIVE),-Dashlar.acceptance.native=true)
+
+# $(call tagged,EXPRESSION): the acceptance tests with these JUnit tags. `make test` runs those without a tag.
+tagged = $(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -Dgroups='$1'
+
+test-all: jdk
+	@$(MAKE) --no-print-directory test-modules && $(MAKE) --no-print-directory test-acceptance; status=$$?; echo; bin/test-summary; exit $$status
+
+# Two modules at a time. The acceptance tests are only compiled here, with the quality gates.
+test-modules: jdk
+	$(CLEAR_REPORTS)
+	$(MVN) -T2 verify -Dacceptance.skip=true
+	@mkdir -p target && touch $(STAMP)
+
+test-acceptance: build
+	@rm -rf services/tests/acceptance/target/surefire-reports
+	$(call tagged,none())
+
+test-campaigns: build
+	$(CLEAR_REPORTS)
+	$(call tagged,campaign)
+
+# ASHLAR_LAST_RELEASE names a built checkout of the last release; without it, that commit is built from git history.
+test-release: build
+	$(CLEAR_REPORTS)
+	ASHLAR_LAST_RELEASE=$${ASHLAR_LAST_RELEASE:-$$(JAVA_HOME="$(JDK)" bin/build-release)} && export ASHLAR_LAST_RELEASE && \
+	  $(call tagged,release)
+
+# MODULE is a module, or one of the packages that share a module.
+MODULE_OF_access := server
+MODULE_OF_node := server
+MODULE_OF_launch := cli
+MODULE_OF_bench := cli
+MODULE_OF_etcd-proto := etcd
+TESTS_OF_benchmarks := dev/ashlar/measure/**/*Test
+TESTS_OF_server := dev/ashlar/access/**/*Test,dev/ashlar/node/**/*Test
+TESTS_OF_cli := dev/ashlar/cli/**/*Test,dev/ashlar/launch/**/*Test,dev/ashlar/bench/**/*Test
+
+test-quick: jdk
+	$(CLEAR_REPORTS)
+	$(MVN) -q test $(if $(MODULE),-pl :ashlar-$(or $(MODULE_OF_$(MODULE)),$(MODULE)) -am -Dtest='$(or $(TESTS_OF_$(MODULE)),dev/ashlar/$(MODULE)/**/*Test)',-T2 -pl '!services/tests/acceptance') \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dsim.histories=500 $(if $(filter raft,$(MODULE)),-Dashlar.sim.seeds=8)
+	@bin/test-summary
+
+HISTORIES ?= 5000
+HISTORIES_SEED ?= 1000
+
+# The disks of simulated stores: in memory where that has room, since each history makes and deletes thousands of files.
+HISTORIES_DIR ?= $(shell [ "$$(df -k --output=avail /dev/shm 2>/dev/null | tail -n 1)" -ge 1000000 ] 2>/dev/null && echo /dev/shm || echo /tmp)
+
+# Groups whose members change under faults, and twice as many histories of what the coordinators decide.
+test-histories: jdk
+	$(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am -Dtest=MemberHistoriesTest,SeededHistoriesTest \
+	  "-Dtest.jvm.compiler=-XX:+TieredCompilation -Djava.io.tmpdir=$(HISTORIES_DIR)" \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.sim.histories=$(HISTORIES) -Dashlar.sim.seed=$(HISTORIES_SEED) \
+	  -Dsim.histories=$$((2 * $(HISTORIES)))
+
+# Requests for each call, and where their chance begins.
+EXAMPLES ?= 40
+SEED ?= 25
+
+test-contract: build
+	@services/tests/acceptance/src/contract/run --examples $(EXAMPLES) --seed $(SEED)
+
+test-etcd: build
+	$(CLEAR_REPORTS)
+	$(call tagged,suites) $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) $(ON_NATIVE)
+
+test-etcd-long:
+	@$(MAKE) --no-print-directory test-etcd SUITES=kubernetes,original
+
+test-etcd-programs: build
+	$(CLEAR_REPORTS)
+	$(call tagged,programs) $(ON_NATIVE)
+
+test-measure:
+	@$(MAKE) --no-print-directory test-quick MODULE=benchmarks
+
+test-dist: $(DIST)
+	bin/dist-test $<
+
+FRESH_TARGETS ?= test-quick MODULE=access
+test-fresh: jdk
+	bin/fresh-test $(FRESH_TARGETS)
+
+# Rounds of the kill loop, and how many test classes run at the same time: their processes mostly wait.
+NATIVE_ROUNDS ?= 4
+NATIVE_FORKS ?= 2
+test-native: FORKS = $(NATIVE_FORKS)
+
+# Every acceptance test runs on JVMs. Those run on native executables, too, that may end otherwise there: reflection (every call and
+# record of the API), TLS, errors of RocksDB, snapshots, backups, memory, signals. Left out are
+#   tests that start no service                   cluster, commits, documents, history, layers, manifests, tools
+#   rules of consensus, the same code in both     TwinTest, LostCoordinatorDiskTest, EtcdFaultsTest
+#   the Java client, which is a JVM in both       ClientThroughLeaderKillTest
+NATIVE_WITHOUT = cluster/*Test commits/*Test documents/*Test history/*Test layers/*Test manifests/*Test tools/*Test \
+  rollout/TwinTest etcd/EtcdAfterFinalizeTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
+NATIVE_TESTS = dev/ashlar/acceptance/**/*Test $(NATIVE_WITHOUT:%=!dev/ashlar/acceptance/%)
+
+test-native: $(NATIVE_STAMP) $(NATIVE_CLI)
+	$(CLEAR_REPORTS)
+	$(ACCEPTANCE) -Dtest='$(subst $() ,$(comma),$(strip $(NATIVE_TESTS)))' -Dgroups='none() | campaign | native' \
+	  -Dashlar.acceptance.native=true -Dashlar.acceptance.rounds=$(NATIVE_ROUNDS)
+
+# Deploy to a real cluster by git push through Argo CD and run the drills (NATIVE=1, DRILLS="name ...")
+e2e: jdk
+	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/run $(DRILLS)
+
+# Every drill, into target/drills/report.md; one by name: make drill-node-cut (NATIVE=1)
+drills: jdk
+	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),partitioned) services/tests/e2e/run --report $$(cd services/tests/e2e/drills && ls -1 *.sh | sed 's/\.sh$$//' | sort -u | grep -vxFf order | cat order - | grep -v '^#')
+
+drill-%: jdk
+	JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) ENVIRONMENT=$(or $(ENVIRONMENT),partitioned) services/tests/e2e/run first-sync $*
