@@ -24,25 +24,35 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * Client of the JSON gateway that names a host of its choice, as if a Service of that name led to the stores. The client of
  * the JDK always names the host that it connects to.
  */
-record HostClient(String host, String token) {
+public record HostClient(String host, String token) {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** A client that shows no token. */
-    HostClient(String host) {
+    public HostClient(String host) {
         this(host, "");
     }
 
     /** The first object of an answer. */
     JsonNode call(ServerProcess store, String path, String body) {
-        try (Stream<JsonNode> answers = stream(store, path, body)) {
+        return call(store.etcdPort(), path, body);
+    }
+
+    /** The same for a port on the loopback. */
+    public JsonNode call(int port, String path, String body) {
+        try (Stream<JsonNode> answers = stream(port, path, body)) {
             return answers.findFirst().orElseThrow();
         }
     }
 
     /** The objects of an answer, one a line. The caller closes the stream. */
     Stream<JsonNode> stream(ServerProcess store, String path, String body) {
+        return stream(store.etcdPort(), path, body);
+    }
+
+    /** The same for a port on the loopback. */
+    public Stream<JsonNode> stream(int port, String path, String body) {
         try {
-            Socket socket = new Socket(InetAddress.getLoopbackAddress(), store.etcdPort());
+            Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout(30_000);
             byte[] bytes = body.getBytes(UTF_8);
             String head = "POST /v3/" + path + " HTTP/1.1\r\nHost: " + host + ":2379\r\nContent-Length: " + bytes.length

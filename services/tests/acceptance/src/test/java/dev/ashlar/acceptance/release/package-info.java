@@ -1,0 +1,2 @@
+/** Compatibility with released versions: their data, their processes and their programs. */
+package dev.ashlar.acceptance.release;
