@@ -8,7 +8,7 @@ include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk
 ##@ Try it
 help: ## List the targets
 	@awk -F':.*## ' '/^##@/{printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## /{printf "  %-16s%s\n", $$1, $$2}' Makefile
-	@printf '\nSUITE: %s\nNAME:  %s\n' '$(TEST_SUITES)' '$(BENCHMARKS)' | fold -s -w 118
+	@printf '\nSUITE: %s\nNAME:  %s\n' '$(TEST_SUITES)' '$(BENCHMARKS)' | fold -s -w 120
 run: build $(if $(NATIVE),native-build) ## A cluster on this machine: 3 stores, 3 coordinators (NATIVE=1, ARGS='--stores 5')
 	@bin/ashlar dev $(if $(NATIVE),--native) $(ARGS)
 

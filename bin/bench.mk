@@ -60,8 +60,7 @@ OPERATIONS = services/tests/acceptance/target/acceptance-figures/operations.md
 # Stores come and go under load (docs/operations/stores.md): time to full strength, failed requests, stall
 bench-operations: build
 	@rm -f $(OPERATIONS)
-	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=OperationsTest -Dsurefire.failIfNoSpecifiedTests=false \
-	  -Dashlar.acceptance.operations=true $(BENCH_ARGS)
+	$(MVN) -q -Dquick test -pl services/tests/acceptance -am -Dtest=OperationsTest -Dsurefire.failIfNoSpecifiedTests=false $(BENCH_ARGS)
 	$(BENCH) publish operations $(OPERATIONS)
 
 # Native executables beside JVMs: start, memory, throughput, CPU (NATIVE_LEVEL)

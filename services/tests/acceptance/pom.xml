@@ -68,7 +68,6 @@
           <!-- Test classes at the same time: their processes wait more than they work. -->
           <forkCount>${acceptance.forks}</forkCount>
           <skip>${acceptance.skip}</skip>
-          <groups>${acceptance.tags}</groups>
           <systemPropertyVariables combine.self="override"/>
         </configuration>
       </plugin>

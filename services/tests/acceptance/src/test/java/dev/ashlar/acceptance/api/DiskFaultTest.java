@@ -41,7 +41,7 @@ class DiskFaultTest {
     void start() {
         disk = SmallDisk.mount();
         Assumptions.assumeTrue(disk.isPresent(), "needs the right to mount a tmpfs");
-        cluster = LocalCluster.start("disk-fault", new ClusterSize(1, 1, 2), (name, environment) -> {
+        cluster = LocalCluster.start("disk-fault", new ClusterSize(1, 1, 1), (name, environment) -> {
             if (name.startsWith("store-")) {
                 disk().use(name, environment);
             }

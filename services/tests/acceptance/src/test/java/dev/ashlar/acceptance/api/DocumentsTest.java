@@ -70,7 +70,7 @@ class DocumentsTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("documents", ClusterSize.STANDARD);
+        cluster = LocalCluster.start("documents", ClusterSize.SIX_SHARDS);
         api = new Api(cluster);
     }
 

@@ -33,7 +33,7 @@ class FirstContactTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("first-contact", ClusterSize.STANDARD, Settings.AS_SHIPPED);
+        cluster = LocalCluster.start("first-contact", ClusterSize.SIX_SHARDS, Settings.AS_SHIPPED);
         api = new Api(cluster);
     }
 

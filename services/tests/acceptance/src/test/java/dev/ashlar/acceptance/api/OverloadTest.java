@@ -51,7 +51,7 @@ class OverloadTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("overload", new ClusterSize(1, 1, 2), (name, environment) -> {
+        cluster = LocalCluster.start("overload", new ClusterSize(1, 1, 1), (name, environment) -> {
             environment.put("ASHLAR_CONCURRENCY_MAX", Integer.toString(CONCURRENCY));
             environment.put("ASHLAR_CONNECTIONS_PER_CLIENT_MAX", Integer.toString(CONNECTIONS));
         });

@@ -59,7 +59,7 @@ class TlsTest {
         makeCertificates(directory);
         makeCertificates(strangers);
         SSLContext trust = context(directory, Optional.empty());
-        cluster = LocalCluster.start("tls", new ClusterSize(3, 2, 3), settings(directory, trust));
+        cluster = LocalCluster.start("tls", new ClusterSize(3, 2, 1), settings(directory, trust));
         https = client(trust);
         store = cluster.stores().getFirst();
     }

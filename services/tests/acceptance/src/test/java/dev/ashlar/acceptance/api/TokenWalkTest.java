@@ -53,7 +53,7 @@ class TokenWalkTest {
         secrets = Files.createTempDirectory("secrets");
         writeTokens(tokens.get("writer"));
         Files.writeString(secrets.resolve("peer"), PEER);
-        cluster = LocalCluster.start("token-walk", new ClusterSize(3, 2, 3), new Settings() {
+        cluster = LocalCluster.start("token-walk", new ClusterSize(3, 2, 1), new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
                 environment.put(

@@ -43,7 +43,7 @@ class WholeApiTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("whole-api", ClusterSize.ONE_COORDINATOR);
+        cluster = LocalCluster.start("whole-api", new ClusterSize(3, 1, 6));
         api = new Api(cluster);
     }
 

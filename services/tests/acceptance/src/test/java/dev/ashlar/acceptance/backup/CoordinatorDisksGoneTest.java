@@ -32,7 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("campaign")
 class CoordinatorDisksGoneTest {
-    private static final ClusterSize SIZE = new ClusterSize(3, 3, 3);
+    private static final ClusterSize SIZE = new ClusterSize(3, 3, 1);
     private static final int REFUSED = 3;
 
     private final KvClient client = new KvClient();

@@ -26,7 +26,7 @@ class CommandLineTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("cli", new ClusterSize(1, 1, 2));
+        cluster = LocalCluster.start("cli", new ClusterSize(1, 1, 1));
         stores = cluster.stores().getFirst().ports().url();
         coordinators = cluster.coordinators().getFirst().ports().url();
     }

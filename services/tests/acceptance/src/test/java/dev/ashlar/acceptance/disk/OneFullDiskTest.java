@@ -29,7 +29,7 @@ class OneFullDiskTest {
     void leadershipsAvoidFullDisk() throws Exception {
         Optional<SmallDisk> mounted = SmallDisk.mount();
         Assumptions.assumeTrue(mounted.isPresent(), "needs the right to mount a tmpfs");
-        ClusterSize size = ClusterSize.ONE_COORDINATOR;
+        ClusterSize size = new ClusterSize(3, 1, 6);
         try (SmallDisk disk = mounted.get();
                 LocalCluster cluster = LocalCluster.start("one-full-disk", size, (name, environment) -> {
                     if (name.equals("store-1")) {

@@ -4,17 +4,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
 
-/** A cluster like that of {@code make run}, under load while its processes are killed and frozen. */
+/** Clusters under load while its processes are killed and frozen. */
 @Tag("campaign")
 class KillLoopTest {
     private static final int ROUNDS = Integer.getInteger("ashlar.acceptance.rounds", 6);
     private static final Settings LARGER_MACHINES = (name, environment) -> environment.put("ASHLAR_EVENT_LOOPS", "3");
+    private static final Settings BOTH_APIS = (name, environment) -> {
+        LARGER_MACHINES.apply(name, environment);
+        if (name.startsWith("store-")) {
+            int http = Integer.parseInt(environment.get("QUARKUS_HTTP_PORT"));
+            environment.put("ASHLAR_ETCD_PORT", Integer.toString(ServerProcess.etcdPort(http)));
+        }
+    };
 
     @Test
     void losesNothingWhenProcessesDieUnderLoad() {
-        KillLoop.run("kill-loop", ClusterSize.STANDARD, ROUNDS, false, Settings.DEFAULT);
+        KillLoop.run("kill-loop", ClusterSize.SIX_SHARDS, ROUNDS, false, Settings.DEFAULT);
     }
 
     /**
@@ -27,10 +35,10 @@ class KillLoopTest {
         KillLoop.run("kill-loop-24", ClusterSize.MANY_SHARDS, ROUNDS / 2, true, LARGER_MACHINES);
     }
 
-    /** One shard, the default: every store answers its reads, on several event loops. */
+    /** One shard, the default, with etcd's API on: every store serves its reads, on several event loops. */
     @Test
     void losesNothingWithOneShard() {
-        KillLoop.run("kill-loop-1", new ClusterSize(3, 3, 1), ROUNDS, false, LARGER_MACHINES);
+        KillLoop.run("kill-loop-1", ClusterSize.STANDARD, ROUNDS, false, BOTH_APIS);
     }
 
     /** With a fourth store, so that each store can leave. Three rounds contain one change of each kind. */
