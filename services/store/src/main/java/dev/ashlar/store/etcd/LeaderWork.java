@@ -37,6 +37,7 @@ import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
@@ -51,7 +52,7 @@ import dev.ashlar.store.replica.Replicas;
  * <ol>
  *   <li>Before anything else a leader makes sure that it still leads and has applied everything: at once with a lease,
  *       otherwise after a majority has confirmed it. A follower asks the leader how far it must be. So reads are
- *       linearizable, and users have the rights of now.
+ *       linearizable, and users have the rights of now. A serializable read may see older keys and rights.
  *   <li>In a cluster without tokens the leader checks the login of the caller, for the requests of all stores.
  * </ol>
  */
@@ -98,7 +99,7 @@ class LeaderWork {
 
     /** The local replica if it can answer a request although another store leads. */
     Optional<Replica> reading(Message request) {
-        return request instanceof RangeRequest
+        return request instanceof RangeRequest || Work.isSerializable(request)
                 ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
                         .filter(replica ->
                                 replica.mayAnswerReads() && apart(replica).isEmpty())
@@ -131,8 +132,8 @@ class LeaderWork {
         if (replicas.format() < KeyspaceSubmission.FORMAT) {
             return Future.failedFuture(EtcdError.NOT_FINALIZED.exception());
         }
-        return confirmed(replica)
-                .compose(leads -> permitted(replica, number, request, asker.login()))
+        return freshEnough(replica, number, request)
+                .compose(fresh -> permitted(replica, number, request, asker.login()))
                 .compose(permitted -> {
                     Optional<KeyspaceCommand.Builder> command = Work.command(request);
                     return command.isPresent()
@@ -154,8 +155,8 @@ class LeaderWork {
         if (replicas.format() < KeyspaceSubmission.FORMAT) {
             return Future.failedFuture(EtcdError.NOT_FINALIZED.exception());
         }
-        return confirmed(replica)
-                .compose(leads -> permitted(replica, number, request, asker.login()))
+        return freshEnough(replica, number, request)
+                .compose(fresh -> permitted(replica, number, request, asker.login()))
                 .compose(permitted -> longReads.run(
                         number,
                         () -> readBlocking(replica, number, keyspace -> keyspace.until(asker.isGone())
@@ -256,20 +257,32 @@ class LeaderWork {
 
                             @Override
                             public void failed(Command.Failure failure) {
-                                context.runOnContext(
-                                        now -> answer.tryFail(errorOf(failure).exception()));
+                                context.runOnContext(now -> answer.tryFail(Failure.of(replica.shard(), failure)
+                                        .etcdError()
+                                        .exception()));
                             }
                         }));
         return answer.future().onComplete(done -> vertx.cancelTimer(deadline));
     }
 
-    private static EtcdError errorOf(Command.Failure failure) {
-        return switch (failure) {
-            case NOT_LEADER -> EtcdError.NO_LEADER;
-            case OVERLOADED -> EtcdError.TOO_MANY_REQUESTS;
-            case DISK_FULL -> EtcdError.NO_SPACE;
-            case UNKNOWN -> EtcdError.TIMEOUT;
-        };
+    /**
+     * Completes when the replica may serve a request. A serializable read needs no majority. A follower still catches up
+     * when it can, which takes a moment at most, so that a client usually reads its own writes as it does in etcd.
+     */
+    private Future<Void> freshEnough(Replica replica, int number, Message request) {
+        if (!Work.isSerializable(request)) {
+            return confirmed(replica);
+        }
+        return replica.leads()
+                ? Future.succeededFuture()
+                : confirmed(replica).recover(behind -> {
+                    boolean hasRevision = replica.kv()
+                            .keyspaces()
+                            .get(number)
+                            .filter(keyspace -> keyspace.revision() >= Work.revisionNeeded(request))
+                            .isPresent();
+                    return hasRevision && !replica.stopped() ? Future.succeededFuture() : Future.failedFuture(behind);
+                });
     }
 
     private Future<Void> confirmed(Replica replica) {

@@ -2,6 +2,7 @@ package dev.ashlar.etcd.call;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import com.google.protobuf.Message;
 
@@ -31,6 +32,7 @@ import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.Keyspace;
@@ -52,6 +54,37 @@ public final class Work {
             case LeaseKeepAliveRequest alive -> Optional.of(command.setLeaseKeepAlive(alive));
             default -> authChange(request).map(command::setAuthChange);
         };
+    }
+
+    /**
+     * Whether any replica may serve a request from its own state, without a leader. As in etcd, this is a range with
+     * {@code serializable}, or a transaction of such ranges. A transaction of compares alone stays linearizable.
+     */
+    public static boolean isSerializable(Message request) {
+        return switch (request) {
+            case RangeRequest range -> range.getSerializable();
+            case TxnRequest txn ->
+                txn.getSuccessCount() + txn.getFailureCount() > 0
+                        && steps(txn).allMatch(step -> step.getRequestRange().getSerializable());
+            default -> false;
+        };
+    }
+
+    /** Highest revision that a serializable read names; 0 when it reads the newest one. */
+    public static long revisionNeeded(Message request) {
+        return switch (request) {
+            case RangeRequest range -> range.getRevision();
+            case TxnRequest txn ->
+                steps(txn)
+                        .mapToLong(step -> step.getRequestRange().getRevision())
+                        .max()
+                        .orElse(0);
+            default -> 0;
+        };
+    }
+
+    private static Stream<RequestOp> steps(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream());
     }
 
     private static Optional<AuthChange.Builder> authChange(Message request) {
