@@ -58,6 +58,9 @@ public final class Limits {
     /** How long the client of a list or a backup may take nothing, in milliseconds. Then its connection is closed. */
     public static final long STALLED_CLIENT_MS = 60_000;
 
+    /** How long a request waits for memory, in milliseconds. Then it gets {@code too_many_requests}. */
+    public static final long MEMORY_WAIT_MS = 8_000;
+
     /** Compares of one transaction, and steps of each of its branches. More: {@code invalid_argument}. */
     public static final int TXN_OPS_MAX = 128;
 

@@ -5,6 +5,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.ContainerMemory;
 
 /**
@@ -44,6 +45,7 @@ public class StoreMemory {
     private final long logCacheBytes;
     private final long bodyBytesInFlightMax;
     private final long watchUnsentBytesMax;
+    private final Budget budget;
 
     @Inject
     StoreMemory(StoreConfig config) {
@@ -63,6 +65,17 @@ public class StoreMemory {
                 .orElse(Math.max(config.valueBytesMax(), Math.clamp(heap / 4, MIB, BODIES_MAX)));
         watchUnsentBytesMax =
                 config.watchUnsentBytesMax().orElse(Math.clamp(heap / 8, WATCHES_MIN, Limits.WATCH_UNSENT_BYTES_MAX));
+        Budget.Sizes shares = Budget.Sizes.ofHeap(heap);
+        budget = new Budget(new Budget.Sizes(
+                shares.sessionBytes(),
+                config.bodyBytesInFlightMax().orElse(shares.requestBytes()),
+                shares.responseBytes(),
+                config.concurrencyMax()));
+    }
+
+    /** The budget of all clients of this store, on both ports. */
+    public Budget budget() {
+        return budget;
     }
 
     /** RocksDB's block cache, in bytes. */

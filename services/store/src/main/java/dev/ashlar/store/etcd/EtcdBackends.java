@@ -26,6 +26,7 @@ import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replica;
 
@@ -53,7 +54,7 @@ class EtcdBackends implements Backends {
 
     private final String ownHost = ownHost();
     private final Map<Integer, EtcdBackend> backends = new ConcurrentHashMap<>();
-    private final Load load = Load.ofStore();
+    private final Load load;
     /** Names and numbers of the keyspaces as the leader has told them last, for a store without a replica. */
     private volatile Map<String, Integer> told = Map.of();
 
@@ -65,7 +66,9 @@ class EtcdBackends implements Backends {
             Snapshots snapshots,
             ThisStore store,
             Permissions permissions,
-            StoreConfig config) {
+            StoreConfig config,
+            StoreMemory memory) {
+        this.load = Load.ofStore(memory.budget());
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;
@@ -111,7 +114,7 @@ class EtcdBackends implements Backends {
                 .map(number -> backends.computeIfAbsent(
                         number,
                         first -> new EtcdBackend(
-                                number, name, load.ofKeyspace(), leader, local, snapshots, store, permissions)));
+                                number, name, load.ofKeyspace(number), leader, local, snapshots, store, permissions)));
     }
 
     /** The number of a keyspace. */

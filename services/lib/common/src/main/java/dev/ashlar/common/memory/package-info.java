@@ -1,2 +1,5 @@
-/** Memory limit of the process, read once at the start to size the caches. This package allocates none. */
+/**
+ * The memory limit of the container, and the {@link dev.ashlar.common.memory.Budget} from which all requests of a store reserve
+ * memory before they allocate it. This package only counts: it allocates no buffers and knows no protocol.
+ */
 package dev.ashlar.common.memory;

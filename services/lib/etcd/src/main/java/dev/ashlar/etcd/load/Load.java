@@ -1,79 +1,96 @@
 package dev.ashlar.etcd.load;
 
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.Keyspaces;
 
 /**
- * What clients use of this store at the moment, within limits: those of one keyspace, or all of them. Beyond a limit an
- * {@link dev.ashlar.etcd.state.EtcdException} refuses the client. Any thread.
- *
- * <p>The limits of a keyspace are far below those of the store, and those of all stores together below what the queue of
- * the leader holds. So one keyspace never takes the last place.
+ * Admission of the clients of one keyspace to this store: their rate limit, and their {@link Account} in the budget of the
+ * process. A refusal is an {@link dev.ashlar.etcd.state.EtcdException} with "too many requests". Thread-safe.
  */
 public final class Load {
     /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */
     static final int REQUESTS_PER_S = 5_000;
 
-    private static final int REQUESTS_MAX = 1_000;
-    private static final long BYTES_MAX = 16 << 20;
-    private static final int STREAMS_MAX = 5_000;
-    private static final int WATCHES_MAX = 20_000;
-    private static final int KEEP_ALIVES_MAX = 50_000;
-
-    private static final int STORE_REQUESTS_MAX = 8_192;
-    private static final long STORE_BYTES_MIN = 2 * BYTES_MAX;
-    private static final long STORE_BYTES_SHARE = 8;
-    private static final int STORE_STREAMS_MAX = 20_000;
-    private static final int STORE_WATCHES_MAX = 60_000;
-    private static final int STORE_KEEP_ALIVES_MAX = 200_000;
-
-    private final Optional<Load> strangers;
-    private final Places requests;
-    private final Places bytes;
-    private final Places streams;
-    private final Places watches;
-    private final Places keepAlives;
+    private final Budget budget;
+    private final Account account;
+    private final Load strangers;
+    private final Reservation watches;
     private final Rate rate = new Rate(System.nanoTime());
     private final Rate keepAliveRate = new Rate(System.nanoTime());
     private final LongAdder begun = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
-    private Load() {
-        requests = Places.of(STORE_REQUESTS_MAX);
-        bytes = Places.of(Math.max(STORE_BYTES_MIN, Runtime.getRuntime().maxMemory() / STORE_BYTES_SHARE));
-        streams = Places.of(STORE_STREAMS_MAX);
-        watches = Places.of(STORE_WATCHES_MAX);
-        keepAlives = Places.of(STORE_KEEP_ALIVES_MAX);
-        strangers = Optional.of(new Load(this, Optional.empty()));
+    /** @param strangers null for the load of the strangers itself */
+    private Load(Budget budget, Account account, Load strangers) {
+        this.budget = budget;
+        this.account = account;
+        this.strangers = strangers == null ? this : strangers;
+        this.watches = account.empty(Resource.WATCHES);
     }
 
-    /** A part of a store's load. */
-    private Load(Load store, Optional<Load> strangers) {
-        this.requests = store.requests.part(REQUESTS_MAX);
-        this.bytes = store.bytes.part(BYTES_MAX);
-        this.streams = store.streams.part(STREAMS_MAX);
-        this.watches = store.watches.part(WATCHES_MAX);
-        this.keepAlives = store.keepAlives.part(KEEP_ALIVES_MAX);
-        this.strangers = strangers;
+    /** The load from which those of the keyspaces are made. It admits clients whose keyspace is not known. */
+    public static Load ofStore(Budget budget) {
+        return new Load(budget, budget.anonymous(), null);
     }
 
-    /** The load of a whole store. */
-    public static Load ofStore() {
-        return new Load();
-    }
-
-    /** The load of one more keyspace, as a part of this one. */
-    public Load ofKeyspace() {
-        return new Load(this, strangers);
+    /** The load of a keyspace. Loads of the same keyspace share their account, but not their rate limit. */
+    public Load ofKeyspace(int number) {
+        return new Load(budget, budget.account(number), strangers);
     }
 
     /** The load of all clients that may not use their keyspace. Together they have the limits of one keyspace. */
     public Load strangers() {
-        return strangers.orElse(this);
+        return strangers;
+    }
+
+    public Account account() {
+        return account;
+    }
+
+    /** Reserves an amount now, or throws. */
+    public Reservation take(Resource resource, long amount) {
+        Reservation reservation = account.empty(resource);
+        check(reservation.tryGrow(amount));
+        return reservation;
+    }
+
+    /**
+     * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. Must be called on an event loop, and
+     * completes on the same one. Fails when the wait was too long.
+     *
+     * @param gone ends the wait. It keeps a listener for each wait, so it should not live much longer than one request
+     */
+    public Future<Reservation> reserve(Resource resource, long amount, Future<Void> gone) {
+        CompletableFuture<Reservation> granted = account.reserve(resource, amount, Limits.MEMORY_WAIT_MS);
+        if (granted.state() == java.util.concurrent.Future.State.SUCCESS) {
+            return Future.succeededFuture(granted.resultNow());
+        }
+        Context context = Vertx.currentContext();
+        Promise<Reservation> result = Promise.promise();
+        gone.onComplete(left -> granted.cancel(false));
+        var unused = granted.whenComplete((reservation, failure) -> context.runOnContext(now -> {
+            if (failure == null) {
+                result.complete(reservation);
+            } else {
+                refused.increment();
+                result.fail(EtcdError.TOO_MANY_REQUESTS.exception());
+            }
+        }));
+        return result.future();
     }
 
     /** Requests a second that each store serves for a keyspace; 0 for no limit. */
@@ -91,15 +108,16 @@ public final class Load {
     /** Begins a request that waits for nobody. Returns what ends it. */
     public Runnable request(long size) {
         check(rate.take(System.nanoTime()));
-        check(requests.take(1));
-        if (!bytes.take(size)) {
-            requests.free(1);
+        Reservation request = take(Resource.REQUESTS, 1);
+        Reservation bytes = account.empty(Resource.REQUEST_BYTES);
+        if (!bytes.tryGrow(size)) {
+            request.close();
             check(false);
         }
         begun.increment();
         return () -> {
-            bytes.free(size);
-            requests.free(1);
+            bytes.close();
+            request.close();
         };
     }
 
@@ -108,34 +126,36 @@ public final class Load {
         return stream(rate);
     }
 
-    /** Begins a stream of signs of life for leases. They have a rate of their own, so that other requests end no lease. */
+    /** Begins a stream of keep-alives. They have a rate of their own, so that other requests end no lease. */
     public Runnable keepAliveStream() {
         return stream(keepAliveRate);
     }
 
     private Runnable stream(Rate limit) {
         check(limit.take(System.nanoTime()));
-        check(streams.take(1));
-        begun.increment();
-        return () -> streams.free(1);
+        return begin(Resource.STREAMS);
     }
 
-    /** Begins a sign of life, which may wait for earlier ones of its stream. Returns what ends it. */
+    private Runnable begin(Resource resource) {
+        Reservation one = take(resource, 1);
+        begun.increment();
+        return one::close;
+    }
+
+    /** Begins a keep-alive, which may wait for earlier ones of its stream. Returns what ends it. */
     public Runnable keepAlive() {
         check(keepAliveRate.take(System.nanoTime()));
-        check(keepAlives.take(1));
-        begun.increment();
-        return () -> keepAlives.free(1);
+        return begin(Resource.KEEP_ALIVES);
     }
 
     /** Begins a watch. */
     public void watch() {
-        check(watches.take(1));
+        check(watches.tryGrow(1));
     }
 
     /** Ends watches. */
     public void unwatch(int count) {
-        watches.free(count);
+        watches.release(count);
     }
 
     private void check(boolean free) {
@@ -157,6 +177,6 @@ public final class Load {
 
     /** Watches at the moment. */
     public long watches() {
-        return watches.taken();
+        return watches.amount();
     }
 }

@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
@@ -17,9 +18,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class LoadTest {
     private static final int MANY = 100_000;
 
-    private final Load store = Load.ofStore();
-    private final Load greedy = store.ofKeyspace();
-    private final Load other = store.ofKeyspace();
+    private final Load store = Load.ofStore(new Budget(Budget.Sizes.ofHeap(176 << 20)));
+    private final Load greedy = store.ofKeyspace(1);
+    private final Load other = store.ofKeyspace(2);
 
     /** Begins things until one is refused. Returns what ends them. */
     private static List<Runnable> fill(Supplier<Runnable> next) {
@@ -36,7 +37,7 @@ class LoadTest {
 
     @Test
     void strangersLeaveStreamsForTheKeyspaces() {
-        Load team = Load.ofStore().ofKeyspace();
+        Load team = store.ofKeyspace(3);
 
         assertThatThrownBy(() -> IntStream.range(0, 20_000).forEach(i -> team.strangers().stream()))
                 .hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
@@ -46,7 +47,7 @@ class LoadTest {
 
     @Test
     void requestsBeyondTheRateEndNoLease() {
-        Load team = Load.ofStore().ofKeyspace();
+        Load team = store.ofKeyspace(3);
         team.limit(1);
 
         assertThatThrownBy(() ->
@@ -79,7 +80,7 @@ class LoadTest {
     @Test
     void largeRequestsHaveALimitOfTheirOwn() {
         List<Runnable> begun = fill(() -> greedy.request(1 << 20));
-        assertThat(begun).hasSize(16);
+        assertThat(begun).hasSize(15);
 
         begun.getFirst().run();
 

@@ -16,6 +16,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
@@ -45,7 +46,7 @@ final class MemoryBackend implements Backend {
 
     private final Table.Changing table = MemoryTable.empty();
     private final Keyspace keyspace;
-    private final Load load = Load.ofStore();
+    private final Load load = Load.ofStore(Budget.ofHeap()).ofKeyspace(0);
     private final Set<Runnable> listeners = new CopyOnWriteArraySet<>();
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Future<Void> answersWaitFor = Future.succeededFuture();

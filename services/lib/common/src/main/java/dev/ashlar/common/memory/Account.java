@@ -1,0 +1,45 @@
+package dev.ashlar.common.memory;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The part of the {@link Budget} that the clients of one keyspace use. Thread-safe. */
+public final class Account {
+    private final Map<Resource, Pool.Share> shares;
+
+    Account(Map<Resource, Pool.Share> shares) {
+        this.shares = shares;
+    }
+
+    /** A reservation that holds nothing yet. */
+    public Reservation empty(Resource resource) {
+        return new Reservation(shares.get(resource));
+    }
+
+    /** Reserves an amount if there is room now. */
+    public Optional<Reservation> tryReserve(Resource resource, long amount) {
+        Reservation reservation = empty(resource);
+        return reservation.tryGrow(amount) ? Optional.of(reservation) : Optional.empty();
+    }
+
+    /**
+     * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. An amount above the size of the pool
+     * is granted when no other large reservation is left.
+     *
+     * @return completes on any thread, or fails with a {@link java.util.concurrent.TimeoutException} after {@code waitMs}.
+     *     Cancelling it leaves the queue; when {@code cancel} returns false, the caller still has to close the result
+     */
+    public CompletableFuture<Reservation> reserve(Resource resource, long amount, long waitMs) {
+        Reservation reservation = empty(resource);
+        return reservation.tryGrow(amount)
+                ? CompletableFuture.completedFuture(reservation)
+                : reservation.share.pool.enqueue(reservation, amount, waitMs);
+    }
+
+    /** Amount that this account holds now. */
+    public long reserved(Resource resource) {
+        Pool.Share share = shares.get(resource);
+        return share.pool.reserved(share);
+    }
+}

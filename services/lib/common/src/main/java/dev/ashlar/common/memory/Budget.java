@@ -1,0 +1,133 @@
+package dev.ashlar.common.memory;
+
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The requests and bytes that all clients of a process may use at the same time, on all ports. Each keyspace reserves through
+ * an {@link Account}, and {@link Pool} has the rules that keep the accounts fair. Thread-safe.
+ */
+public final class Budget {
+    /** Largest reservation that is small: it never queues behind large ones, and may use the end of a pool. */
+    public static final long SMALL_BYTES = 64 << 10;
+
+    /** Time without progress after which a client has stopped reading or sending. */
+    private static final Duration STALL = Duration.ofSeconds(5);
+
+    /** As many as the command queue of a leader holds. */
+    private static final int REQUESTS_MAX = 8_192;
+
+    private static final int STREAMS_MAX = 20_000;
+    private static final int WATCHES_MAX = 60_000;
+    private static final int KEEP_ALIVES_MAX = 200_000;
+
+    private static final int KEYSPACE_REQUESTS_MAX = 1_000;
+    private static final int KEYSPACE_STREAMS_MAX = 5_000;
+    private static final int KEYSPACE_WATCHES_MAX = 20_000;
+    private static final int KEYSPACE_KEEP_ALIVES_MAX = 50_000;
+
+    private final Map<Resource, Pool> pools = new EnumMap<>(Resource.class);
+    private final Map<Integer, Account> keyspaces = new ConcurrentHashMap<>();
+    private final Account defaultAccount;
+    private final Account peers;
+    private final Account anonymous;
+
+    /**
+     * Sizes of the pools of bytes.
+     *
+     * @param defaultRequests requests in flight of the keyspace {@code default}, by both APIs together
+     */
+    public record Sizes(long sessionBytes, long requestBytes, long responseBytes, int defaultRequests) {
+        /** A tenth, an eighth and a quarter of a heap. The other half is for the store and the garbage collector. */
+        public static Sizes ofHeap(long heapBytes) {
+            return new Sizes(heapBytes / 10, heapBytes / 8, heapBytes / 4, REQUESTS_MAX / 2);
+        }
+    }
+
+    public Budget(Sizes sizes) {
+        this(sizes, STALL);
+    }
+
+    /** @param stall time without progress after which a reservation may be evicted */
+    public Budget(Sizes sizes, Duration stall) {
+        for (Resource resource : Resource.values()) {
+            long capacity =
+                    switch (resource) {
+                        case REQUESTS -> Math.max(REQUESTS_MAX, 2L * sizes.defaultRequests());
+                        case STREAMS -> STREAMS_MAX;
+                        case WATCHES -> WATCHES_MAX;
+                        case KEEP_ALIVES -> KEEP_ALIVES_MAX;
+                        case SESSION_BYTES -> sizes.sessionBytes();
+                        case REQUEST_BYTES -> sizes.requestBytes();
+                        case RESPONSE_BYTES -> sizes.responseBytes();
+                    };
+            pools.put(resource, new Pool(capacity, stall));
+        }
+        defaultAccount = newAccount(sizes.defaultRequests());
+        peers = newAccount(Long.MAX_VALUE);
+        anonymous = newAccount(KEYSPACE_REQUESTS_MAX);
+    }
+
+    /** A budget with the default sizes for the heap of this process. */
+    public static Budget ofHeap() {
+        return new Budget(Sizes.ofHeap(Runtime.getRuntime().maxMemory()));
+    }
+
+    /** The account of the keyspace {@code default}, which includes all clients of the HTTP API. */
+    public Account defaultAccount() {
+        return defaultAccount;
+    }
+
+    /** The account of batches that other stores forward, as long as their keyspaces are not known. */
+    public Account peers() {
+        return peers;
+    }
+
+    /** The account of all clients that have not shown a right to use their keyspace. */
+    public Account anonymous() {
+        return anonymous;
+    }
+
+    /** The account of a keyspace, by its number; 0 is {@code default}. The keyspace must exist, since accounts stay. */
+    public Account account(int keyspace) {
+        return keyspace == 0
+                ? defaultAccount
+                : keyspaces.computeIfAbsent(keyspace, first -> newAccount(KEYSPACE_REQUESTS_MAX));
+    }
+
+    private Account newAccount(long requestsMax) {
+        Map<Resource, Pool.Share> shares = new EnumMap<>(Resource.class);
+        pools.forEach((resource, pool) -> shares.put(
+                resource,
+                pool.newShare(
+                        switch (resource) {
+                            case REQUESTS -> requestsMax;
+                            case STREAMS -> KEYSPACE_STREAMS_MAX;
+                            case WATCHES -> KEYSPACE_WATCHES_MAX;
+                            case KEEP_ALIVES -> KEYSPACE_KEEP_ALIVES_MAX;
+                            case SESSION_BYTES, REQUEST_BYTES, RESPONSE_BYTES -> Long.MAX_VALUE;
+                        })));
+        return new Account(shares);
+    }
+
+    public long capacity(Resource resource) {
+        return pools.get(resource).capacity();
+    }
+
+    /** Amount that all accounts hold now. */
+    public long reserved(Resource resource) {
+        return pools.get(resource).reserved();
+    }
+
+    /** Reservations that wait for room now. */
+    public int waiting(Resource resource) {
+        return pools.get(resource).waiting();
+    }
+
+    /** Stalled reservations that were evicted since the start. */
+    public long evicted(Resource resource) {
+        return pools.get(resource).evicted();
+    }
+}

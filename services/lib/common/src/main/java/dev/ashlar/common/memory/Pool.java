@@ -1,0 +1,296 @@
+package dev.ashlar.common.memory;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A weighted semaphore for one {@link Resource}, shared fairly between accounts. Thread-safe; callbacks run outside its lock.
+ *
+ * <ol>
+ *   <li>The more an account holds, the more it must leave free. This is the dynamic threshold of shared-memory switches
+ *       (Choudhury and Hahne, 1998): one account can use most of an idle pool, and an account that holds little finds room.
+ *   <li>Large reservations leave an eighth of the pool to small ones, and small ones never queue behind them. The last sixteenth
+ *       is for accounts that hold next to nothing.
+ *   <li>Of the accounts that wait, the one that holds least is served first, and within an account the oldest request.
+ *   <li>While the pool is short of room, reservations whose clients have stalled are evicted.
+ * </ol>
+ */
+final class Pool {
+    private static final int SMALL_ONLY_DIVISOR = 8;
+    /** An account leaves free a quarter of what it holds, or a sixteenth when it asks for a small amount. */
+    private static final int LARGE_HEADROOM_DIVISOR = 4;
+
+    private static final int SMALL_HEADROOM_DIVISOR = 16;
+    private static final int LITTLE_DIVISOR = 1_024;
+    private static final int CHECKS_PER_STALL = 5;
+
+    private final long capacity;
+    private final long stallNanos;
+    private final Lane small = new Lane();
+    private final Lane large = new Lane();
+    private final Map<Reservation, Runnable> evictable = new HashMap<>();
+
+    private long reserved;
+    private long evicted;
+    private boolean isCheckScheduled;
+
+    /** What one account holds of a pool. Guarded by the pool. */
+    static final class Share {
+        final Pool pool;
+        private final long max;
+        private long held;
+
+        private Share(Pool pool, long max) {
+            this.pool = pool;
+            this.max = max;
+        }
+    }
+
+    private record Waiter(Reservation reservation, long amount, CompletableFuture<Reservation> granted) {}
+
+    /** The waiters of one size class, by account. */
+    private static final class Lane {
+        private final Map<Share, SequencedSet<Waiter>> queues = new LinkedHashMap<>();
+
+        void add(Waiter waiter) {
+            queues.computeIfAbsent(waiter.reservation().share, first -> new LinkedHashSet<>())
+                    .add(waiter);
+        }
+
+        /** Removes a waiter. Its account goes behind the others that hold as much. */
+        void remove(Waiter waiter) {
+            Share share = waiter.reservation().share;
+            SequencedSet<Waiter> queue = queues.get(share);
+            if (queue != null && queue.remove(waiter)) {
+                queues.remove(share);
+                if (!queue.isEmpty()) {
+                    queues.put(share, queue);
+                }
+            }
+        }
+
+        /** The waiter whose turn is next; null when nobody waits. */
+        Waiter next() {
+            if (queues.isEmpty()) {
+                return null;
+            }
+            Share least = null;
+            for (Share share : queues.keySet()) {
+                least = least == null || share.held < least.held ? share : least;
+            }
+            return queues.get(least).getFirst();
+        }
+
+        int size() {
+            return queues.values().stream().mapToInt(SequencedSet::size).sum();
+        }
+    }
+
+    Pool(long capacity, Duration stall) {
+        this.capacity = capacity;
+        this.stallNanos = stall.toNanos();
+    }
+
+    Share newShare(long max) {
+        return new Share(this, max);
+    }
+
+    // ---- Reserving
+
+    synchronized boolean tryGrow(Reservation reservation, long more) {
+        if (reservation.isClosed) {
+            return false;
+        }
+        Waiter next = laneOf(reservation.amount + more).next();
+        boolean isTurn = next == null || reservation.share.held < next.reservation().share.held;
+        if (more == 0 || (isTurn && fits(reservation, more))) {
+            add(reservation, more);
+            return true;
+        }
+        scheduleCheck();
+        return false;
+    }
+
+    CompletableFuture<Reservation> enqueue(Reservation reservation, long amount, long waitMs) {
+        Waiter waiter = new Waiter(reservation, amount, new CompletableFuture<>());
+        synchronized (this) {
+            laneOf(amount).add(waiter);
+        }
+        var unused = waiter.granted().orTimeout(waitMs, TimeUnit.MILLISECONDS).whenComplete((granted, failure) -> {
+            if (failure != null) {
+                synchronized (this) {
+                    laneOf(amount).remove(waiter);
+                }
+                grant();
+            }
+        });
+        grant();
+        return waiter.granted();
+    }
+
+    private Lane laneOf(long amount) {
+        return amount <= Budget.SMALL_BYTES ? small : large;
+    }
+
+    private boolean fits(Reservation reservation, long amount) {
+        Share share = reservation.share;
+        if (share.held + amount > share.max) {
+            return false;
+        }
+        long free = capacity - reserved;
+        if (reservation.amount + amount <= Budget.SMALL_BYTES) {
+            boolean holdsLittle = share.held <= capacity / LITTLE_DIVISOR;
+            return free - amount >= (holdsLittle ? 0 : (capacity + share.held) / SMALL_HEADROOM_DIVISOR);
+        }
+        long smallOnly = capacity / SMALL_ONLY_DIVISOR;
+        // The second case lets an amount of any size through, alone: a pool that is set too small slows requests down.
+        return free - amount >= smallOnly + share.held / LARGE_HEADROOM_DIVISOR
+                || (amount > capacity / 2 && reserved <= smallOnly / 2);
+    }
+
+    private void add(Reservation reservation, long difference) {
+        reservation.amount += difference;
+        reservation.share.held += difference;
+        reserved += difference;
+    }
+
+    /** Serves the waiters that have room now. */
+    private void grant() {
+        for (Waiter waiter = takeNext(); waiter != null; waiter = takeNext()) {
+            if (!waiter.granted().complete(waiter.reservation())) {
+                synchronized (this) {
+                    add(waiter.reservation(), -waiter.amount());
+                }
+            }
+        }
+    }
+
+    private synchronized Waiter takeNext() {
+        Waiter waiter = takeNext(small);
+        return waiter != null ? waiter : takeNext(large);
+    }
+
+    private Waiter takeNext(Lane lane) {
+        Waiter next = lane.next();
+        if (next == null || !fits(next.reservation(), next.amount())) {
+            return null;
+        }
+        lane.remove(next);
+        add(next.reservation(), next.amount());
+        return next;
+    }
+
+    private boolean hasWaiters() {
+        return !small.queues.isEmpty() || !large.queues.isEmpty();
+    }
+
+    // ---- Giving back
+
+    void resize(Reservation reservation, long amount) {
+        synchronized (this) {
+            add(reservation, reservation.isClosed ? 0 : amount - reservation.amount);
+            if (!hasWaiters()) {
+                return;
+            }
+        }
+        grant();
+    }
+
+    void release(Reservation reservation, long part) {
+        synchronized (this) {
+            add(reservation, -Math.min(part, reservation.amount));
+            if (!hasWaiters()) {
+                return;
+            }
+        }
+        grant();
+    }
+
+    void close(Reservation reservation) {
+        synchronized (this) {
+            add(reservation, -reservation.amount);
+            reservation.isClosed = true;
+            if (!evictable.isEmpty()) {
+                evictable.remove(reservation);
+            }
+            if (!hasWaiters()) {
+                return;
+            }
+        }
+        grant();
+    }
+
+    synchronized Reservation split(Reservation reservation, long part) {
+        Reservation other = new Reservation(reservation.share);
+        other.amount = Math.min(part, reservation.amount);
+        reservation.amount -= other.amount;
+        return other;
+    }
+
+    // ---- Eviction
+
+    synchronized void watch(Reservation reservation, Runnable evict) {
+        if (!reservation.isClosed) {
+            evictable.put(reservation, evict);
+        }
+    }
+
+    synchronized void unwatch(Reservation reservation) {
+        evictable.remove(reservation);
+    }
+
+    private void scheduleCheck() {
+        if (!isCheckScheduled) {
+            isCheckScheduled = true;
+            CompletableFuture.delayedExecutor(stallNanos / CHECKS_PER_STALL, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(this::evictStalled);
+        }
+    }
+
+    private void evictStalled() {
+        List<Runnable> evictions = new ArrayList<>();
+        synchronized (this) {
+            long now = System.nanoTime();
+            evictable.entrySet().removeIf(entry -> {
+                boolean isStalled = entry.getKey().amount > 0 && now - entry.getKey().progressNanos >= stallNanos;
+                return isStalled && evictions.add(entry.getValue());
+            });
+            evicted += evictions.size();
+            isCheckScheduled = false;
+            if (hasWaiters()) {
+                scheduleCheck();
+            }
+        }
+        evictions.forEach(Runnable::run);
+    }
+
+    // ---- Gauges
+
+    long capacity() {
+        return capacity;
+    }
+
+    synchronized long reserved() {
+        return reserved;
+    }
+
+    synchronized long reserved(Share share) {
+        return share.held;
+    }
+
+    synchronized int waiting() {
+        return small.size() + large.size();
+    }
+
+    synchronized long evicted() {
+        return evicted;
+    }
+}
