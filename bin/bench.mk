@@ -7,14 +7,14 @@ measure: build
 
 # ETCD=/path/to/etcd, or etcd on the PATH; without one the comparison says so.
 BENCH_CLIENTS ?= 1,16,64,256
-BENCH_SECONDS ?= 10
-BENCH_WARM_UP ?= 5
+BENCH_SECONDS ?= 5
+BENCH_WARM_UP ?= 1
 BENCH_BURN_IN ?= 20
 BENCH_ROUNDS ?= 2
-BENCH_TARGETS ?= ashlar-1,native-1,etcd-grpc
+BENCH_TARGETS ?= native,jvm,etcd
 BENCH_ARGS ?=
 BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
-	"$(JDK)/bin/java" -jar $(wildcard services/tools/benchmarks/target/ashlar-benchmarks-*.jar)
+	"$(JDK)/bin/java" -jar services/tools/benchmarks/target/ashlar-benchmarks-$(REVISION).jar
 
 # Compare JVM and native stores with etcd, into docs/benchmarks.md (BENCH_TARGETS, BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
 bench-etcd: build $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP))
@@ -37,11 +37,7 @@ bench-load-rss: build
 bench-idle: build
 	$(BENCH) idle $(BENCH_ARGS)
 
-ETCD_BENCHMARK ?= benchmark
-
-# etcd's API beside etcd, under etcd's own load generator (ETCD, ETCD_BENCHMARK)
-bench-go-client: build
-	$(BENCH) go-client --program "$(ETCD_BENCHMARK)" $(BENCH_ARGS)
+bench-go-client: bench-etcd
 
 # 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
 bench-keyspaces: build

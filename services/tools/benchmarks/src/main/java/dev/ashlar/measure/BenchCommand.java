@@ -18,7 +18,6 @@ import dev.ashlar.measure.figure.LeaderKill;
 import dev.ashlar.measure.figure.LoadRss;
 import dev.ashlar.measure.figure.Publish;
 import dev.ashlar.measure.figure.Restart;
-import dev.ashlar.measure.keyspace.GoClient;
 import dev.ashlar.measure.keyspace.ManyKeyspaces;
 
 /** Load against a running cluster; its subcommands are the figures of docs/benchmarks.md. */
@@ -33,7 +32,6 @@ import dev.ashlar.measure.keyspace.ManyKeyspaces;
             Idle.class,
             BesideJvm.class,
             ApiFigures.class,
-            GoClient.class,
             ManyKeyspaces.class,
             LargeData.class,
             Publish.class

@@ -15,7 +15,6 @@ import dev.ashlar.bench.load.LoadSpec;
 import dev.ashlar.bench.load.Target;
 import dev.ashlar.bench.load.Workload;
 import dev.ashlar.bench.report.Numbers;
-import dev.ashlar.measure.compare.Measured;
 import dev.ashlar.measure.figure.Scene;
 import dev.ashlar.measure.process.Cluster;
 import dev.ashlar.measure.report.JsonLines;

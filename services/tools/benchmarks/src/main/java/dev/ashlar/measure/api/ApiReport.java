@@ -15,7 +15,6 @@ import dev.ashlar.bench.load.Workload;
 import dev.ashlar.bench.report.Markdown;
 import dev.ashlar.bench.report.Numbers;
 import dev.ashlar.bench.report.ResultTable;
-import dev.ashlar.measure.compare.Measured;
 
 /** What was seen, against the aims, and in full. */
 public final class ApiReport {

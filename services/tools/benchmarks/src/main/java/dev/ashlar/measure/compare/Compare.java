@@ -3,80 +3,78 @@ package dev.ashlar.measure.compare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-import dev.ashlar.bench.LoadOptions;
-import dev.ashlar.bench.load.LoadGenerator;
-import dev.ashlar.bench.load.LoadResult;
-import dev.ashlar.bench.load.LoadSpec;
-import dev.ashlar.bench.load.Observer;
-import dev.ashlar.bench.load.ProcessStat;
-import dev.ashlar.bench.load.Workload;
-import dev.ashlar.bench.report.Numbers;
-import dev.ashlar.measure.process.Cluster;
-import dev.ashlar.measure.report.JsonLines;
+import dev.ashlar.measure.process.EtcdBinary;
+import dev.ashlar.measure.process.WorkDirectory;
 import dev.ashlar.measure.report.Machine;
 import dev.ashlar.measure.report.MarkedPage;
 
 /**
- * {@code compare}: three etcd and three stores on the same disk in the same run.
+ * {@code compare}: three stores and three members of etcd under equal conditions, on the same disk in the same run.
  *
  * <ol>
- *   <li>All clusters are started and stay up; only one is under load at a time. Starting and stopping them between
- *       measurements would be no fairer: a Java server would be measured cold each time, and etcd would pay for opening
- *       its files. What the idle ones use meanwhile is measured and printed.
- *   <li>Every key is written once to each, then each gets the workloads for the burn-in time, with every number of
- *       clients: a JVM compiles again when the size of the batches changes.
- *   <li>Rounds: for each workload and number of clients every target in turn; every second round in the opposite order,
- *       so that whatever drifts (disk, neighbours) meets both sides alike. Each measurement has its own warm-up.
- *   <li>Rounds are added up; raw lines are kept.
+ *   <li>All clusters start first and stay up; one is under load at a time. A JVM would otherwise be measured cold.
+ *   <li>Every cluster gets the same keys, and then every load for a share of the burn-in time, so that all of them hold
+ *       the same kind of data.
+ *   <li>In each round, every load runs on every cluster in turn. Every second round has the opposite order, so that a
+ *       drift of the disk or the machine affects both sides alike.
  * </ol>
  */
 @Command(
         name = "compare",
         mixinStandardHelpOptions = true,
-        description = "Measure three stores against three etcd, in turn, and write docs/benchmarks.md.")
+        showDefaultValues = true,
+        description = "Measure three stores and three members of etcd in turn, and write docs/benchmarks.md.")
 public final class Compare implements Callable<Integer> {
-    @Option(names = "--clients", split = ",", defaultValue = "1,16,64,256", description = "default ${DEFAULT-VALUE}")
+    @Option(
+            names = "--workloads",
+            split = ",",
+            defaultValue = "put,update:64,list:16,get:64,watch:100,http-put:64,http-get:64,proxied-get:64",
+            description = "WORKLOAD:CLIENTS, or a workload alone, which runs with each number of --clients")
+    List<String> workloads;
+
+    @Option(names = "--clients", split = ",", defaultValue = "1,16,64,256")
     List<Integer> clients;
-
-    @Option(names = "--workloads", split = ",", defaultValue = "put,get", description = "default ${DEFAULT-VALUE}")
-    List<Workload> workloads;
-
-    @Option(names = "--rounds", defaultValue = "2", description = "default ${DEFAULT-VALUE}")
-    int rounds;
-
-    @Option(names = "--burn-in", defaultValue = "20", description = "seconds of load per target before all rounds")
-    int burnInSeconds;
 
     @Option(
             names = "--targets",
             split = ",",
-            defaultValue = "ashlar-1,native-1,etcd-grpc",
-            description =
-                    "ashlar-N (N shards, to the leader), ashlar-N-any (any store), ashlar-N-gathered (puts share requests, as"
-                            + " in the Java client), ashlar-etcd-api, the same with native in place of ashlar, etcd-grpc, etcd-grpc-leader, etcd-json (default"
-                            + " ${DEFAULT-VALUE})")
+            defaultValue = "native,jvm,etcd",
+            description = "native, jvm, released, upgraded or etcd; native-6 has six shards")
     List<String> targets;
+
+    @Option(names = "--rounds", defaultValue = "2")
+    int rounds;
+
+    @Option(names = "--burn-in", defaultValue = "20", description = "seconds of load on each target before all rounds")
+    int burnInSeconds;
+
+    @Option(names = "--warm-up", defaultValue = "1", description = "seconds before each measurement")
+    int warmUpSeconds;
+
+    @Option(names = "--seconds", defaultValue = "5", description = "counted seconds of each measurement")
+    int seconds;
+
+    @Option(names = "--keys", defaultValue = "20000")
+    int keys;
+
+    @Option(names = "--value-bytes", defaultValue = "256")
+    int valueBytes;
 
     @Option(names = "--home", defaultValue = ".", description = "root of the sources, with built services")
     Path home;
 
     @Option(
             names = "--released",
-            description =
-                    "built sources of the last release, for the targets released-N, and upgraded-N (made by it, and run by HOME)")
+            description = "built sources of the last release, for the targets released and upgraded (its data, run by HOME)")
     Path released;
 
     @Option(names = "--dir", description = "where data goes; emptied first (default HOME/.ashlar/bench)")
@@ -87,132 +85,91 @@ public final class Compare implements Callable<Integer> {
             description = "page to write into (default HOME/docs/benchmarks.md); 'none' writes nothing")
     String page;
 
-    @Mixin
-    LoadOptions load;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Path data = dir == null ? home.resolve(".ashlar/bench") : dir;
-        try (BenchClusters arena = BenchClusters.open(home, Optional.ofNullable(released), data, targets)) {
-            List<Measured> measured = measure(arena, data.resolve("compare.jsonl"));
-            Report report = new Report(measured);
-            String ratios = report.ratios();
-            String text = text(arena, data) + ratios + "\n" + report.memory();
-            System.out.println(text + "\n" + report.details());
-            if (!"none".equals(page) && !ratios.isEmpty()) {
-                Path file = page == null ? home.resolve("docs/benchmarks.md") : Path.of(page);
-                MarkedPage.write(file, "bench:compare", text);
-                Path picture = Files.writeString(file.resolveSibling("benchmarks.svg"), report.picture());
-                System.out.println("written: " + file + ", " + picture);
-            }
-            return measured.stream().allMatch(m -> m.sum().operations() > 0) ? 0 : 1;
-        }
-    }
-
-    private List<Measured> measure(BenchClusters arena, Path raw) throws InterruptedException {
-        LoadGenerator generator = new LoadGenerator(load.payload(), load.keyChoice(), Observer.NONE);
-        for (MeasuredTarget contestant : arena.contestants()) {
-            say("%s: writing %,d keys, then %d s of load".formatted(contestant.name(), load.keys(), burnInSeconds));
-            generator.fill(contestant.target(), 32, List.of());
-            if (burnInSeconds > 0) {
-                for (Workload workload : workloads) {
-                    for (int n : clients) {
-                        int seconds = Math.ceilDiv(burnInSeconds, workloads.size() * clients.size());
-                        generator.run(contestant.target(), spec(workload, n, 0, seconds), List.of());
-                    }
-                }
-            }
-        }
-        Map<String, List<LoadResult>> results = new LinkedHashMap<>();
-        for (int round = 0; round < rounds; round++) {
-            List<MeasuredTarget> order =
-                    round % 2 == 0 ? arena.contestants() : arena.contestants().reversed();
-            for (Workload workload : workloads) {
-                for (int n : clients) {
-                    for (MeasuredTarget contestant : order) {
-                        LoadResult result = one(generator, arena, contestant, workload, n, raw, round);
-                        results.computeIfAbsent(contestant.name() + " " + workload + " " + n, k -> new ArrayList<>())
-                                .add(result);
-                    }
-                }
-            }
-        }
-        List<Measured> measured =
-                new ArrayList<>(results.values().stream().map(Measured::of).toList());
-        measured.sort(java.util.Comparator.comparingInt(m -> targets.indexOf(m.target())));
-        return measured;
-    }
-
-    private LoadResult one(
-            LoadGenerator generator,
-            BenchClusters arena,
-            MeasuredTarget contestant,
-            Workload workload,
-            int n,
-            Path raw,
-            int round)
-            throws InterruptedException {
-        List<Long> idle = arena.clusters().stream()
-                .filter(cluster -> cluster != contestant.cluster())
-                .flatMap(cluster -> cluster.pids().stream())
+        List<Load> loads = workloads.stream()
+                .flatMap(text -> Load.parse(text, clients).stream())
                 .toList();
-        arena.clusters().forEach(Cluster::requireAlive);
-        ProcessStat.Sample before = ProcessStat.sample(idle);
-        long start = System.nanoTime();
-        LoadResult result = generator.run(
-                contestant.target(),
-                spec(workload, n, load.warmUpSeconds(), load.seconds()),
-                contestant.cluster().pids());
-        double idleCores = ProcessStat.sample(idle).since(before).cpuSeconds() / ((System.nanoTime() - start) / 1e9);
-        ObjectNode line = JsonLines.of(result);
-        line.put("round", round);
-        line.put("idle_clusters_cores", idleCores);
-        JsonLines.append(raw, line);
-        say(
-                "round %d  %-17s %-5s %3d clients: %9s ops/s  p99 %8s ms  CPU %6s s/10k (client %s)  idle clusters %s cores  errors %d"
-                        .formatted(
-                                round + 1,
-                                contestant.name(),
-                                workload.word(),
-                                n,
-                                Numbers.whole(result.opsPerSecond()),
-                                Numbers.ms(result.counts().all().getValueAtPercentile(99)),
-                                Numbers.fixed(result.serverCpuPer10k(), 3),
-                                Numbers.fixed(result.clientCpuPer10k(), 3),
-                                Numbers.fixed(idleCores, 2),
-                                result.errors()));
-        return result;
+        Path data = WorkDirectory.empty(dir == null ? home.resolve(".ashlar/bench") : dir);
+        GoLoadGenerator generator = GoLoadGenerator.build(home, data, keys, valueBytes);
+        List<Contestant> running = new ArrayList<>();
+        try {
+            for (String name : targets) {
+                running.add(
+                        Contestant.start(name, running.size(), data.resolve(name), home, Optional.ofNullable(released)));
+            }
+            for (Contestant target : running) {
+                prepare(generator, target, loads);
+            }
+            Report report = measure(generator, running, loads);
+            if (report.compares()) {
+                publish(report, data);
+            }
+            return report.failed() == 0 ? 0 : 1;
+        } finally {
+            running.forEach(target -> target.cluster().close());
+        }
     }
 
-    private LoadSpec spec(Workload workload, int n, int warmUp, int seconds) {
-        return new LoadSpec(
-                workload,
-                n,
-                Duration.ofSeconds(warmUp),
-                Duration.ofSeconds(seconds),
-                load.threads(),
-                Duration.ofSeconds(10),
-                42);
+    private void prepare(GoLoadGenerator generator, Contestant target, List<Load> loads)
+            throws IOException, InterruptedException {
+        System.out.printf(Locale.ROOT, "%s: writing %,d keys, then %d s of load%n", target.name(), keys, burnInSeconds);
+        generator.fill(target);
+        if (burnInSeconds > 0) {
+            for (Load load : loads) {
+                generator.run(target, load, 0, Math.ceilDiv(burnInSeconds, loads.size()));
+            }
+        }
     }
 
-    private static void say(String line) {
-        System.out.println(line);
+    private Report measure(GoLoadGenerator generator, List<Contestant> running, List<Load> loads)
+            throws IOException, InterruptedException {
+        Report report = new Report(running.stream().map(Contestant::name).toList());
+        for (int round = 1; round <= rounds; round++) {
+            for (Load load : loads) {
+                for (Contestant target : round % 2 == 1 ? running : running.reversed()) {
+                    Result result = generator.run(target, load, warmUpSeconds, seconds);
+                    report.add(load, target.name(), result, target.residentBytes());
+                    System.out.printf(
+                            Locale.ROOT,
+                            "round %d of %d  %-16s %-8s %,8.0f ops/s  p99 %7.2f ms  CPU %,7.0f us  failed %d%n",
+                            round,
+                            rounds,
+                            load.label(),
+                            target.name(),
+                            result.perSecond(),
+                            result.p99Millis(),
+                            result.cpuMicros(),
+                            result.failed());
+                }
+            }
+        }
+        return report;
     }
 
-    private String text(BenchClusters arena, Path data) {
-        return ("Commit %s, etcd %s, %s. `make bench-etcd BENCH_SECONDS=%d BENCH_WARM_UP=%d BENCH_BURN_IN=%d BENCH_ROUNDS=%d"
-                        + " BENCH_CLIENTS=%s`, %,d keys of %d bytes, values of %d random bytes. ")
-                .formatted(
-                        Machine.firstLineOf(home, "git", "rev-parse", "--short", "HEAD"),
-                        arena.etcdVersion(),
-                        Machine.facts(data),
-                        load.seconds(),
-                        load.warmUpSeconds(),
-                        burnInSeconds,
-                        rounds,
-                        String.join(",", clients.stream().map(String::valueOf).toList()),
-                        load.keys(),
-                        load.keyBytes(),
-                        load.valueBytes());
+    private void publish(Report report, Path data) throws IOException {
+        String text = String.format(
+                Locale.ROOT,
+                "Commit %s, etcd %s, %s. %d rounds of %d s, each after %d s of warm-up, and %d s of burn-in before all."
+                        + " %,d keys of 24 bytes, values of %d random bytes. Failed requests: %d.%n%n%s%n%s",
+                Machine.firstLineOf(home, "git", "rev-parse", "--short", "HEAD"),
+                EtcdBinary.version(),
+                Machine.facts(data),
+                rounds,
+                seconds,
+                warmUpSeconds,
+                burnInSeconds,
+                keys,
+                valueBytes,
+                report.failed(),
+                report.ratios(),
+                report.memory());
+        System.out.println(text);
+        if (!"none".equals(page)) {
+            Path file = page == null ? home.resolve("docs/benchmarks.md") : Path.of(page);
+            MarkedPage.write(file, "bench:compare", text);
+            Path picture = Files.writeString(file.resolveSibling("benchmarks.svg"), report.picture());
+            System.out.println("written: " + file + ", " + picture);
+        }
     }
 }

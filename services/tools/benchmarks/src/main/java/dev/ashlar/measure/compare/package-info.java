@@ -1,8 +1,5 @@
 /**
- * The side-by-side comparison with etcd: both clusters on one disk in one run, measured in turn, and the report about
- * it.
- *
- * <p>{@link dev.ashlar.measure.compare.Compare} runs it; the report is a pure function of the results, so that it is
- * tested without a server.
+ * The comparison with etcd under equal conditions: the same client library, the same spread of clients over the
+ * servers, and both APIs of the stores switched on.
  */
 package dev.ashlar.measure.compare;

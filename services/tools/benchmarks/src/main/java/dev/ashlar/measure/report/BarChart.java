@@ -13,7 +13,7 @@ public final class BarChart {
 
     private static final String PEER_COLOUR = "#999999";
     private static final int PANEL_WIDTH = 420;
-    private static final int LABEL_WIDTH = 90;
+    private static final int LABEL_WIDTH = 110;
     private static final int BAR_LENGTH_MAX = 260;
     private static final int BAR_HEIGHT = 15;
     private static final int TOP = 62;

@@ -11,7 +11,6 @@ import dev.ashlar.bench.load.LoadSpec;
 import dev.ashlar.bench.load.ProcessStat;
 import dev.ashlar.bench.load.Workload;
 import dev.ashlar.bench.watch.Deliveries;
-import dev.ashlar.measure.compare.Measured;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.ashlar.measure.compare;
+package dev.ashlar.measure.api;
 
 import java.util.List;
 
@@ -30,9 +30,5 @@ public record Measured(String target, Workload workload, int clients, LoadResult
                 first.target(), first.spec(), seconds, counts, clientCpu, new ProcessStat.Usage(serverCpu, rss, peak));
         return new Measured(
                 first.target(), first.spec().workload(), first.spec().clients(), sum);
-    }
-
-    long p99Nanos() {
-        return sum.counts().all().getValueAtPercentile(99);
     }
 }

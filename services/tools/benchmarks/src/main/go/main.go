@@ -1,0 +1,102 @@
+// Command load drives one workload against a cluster, with etcd's own Go client or with plain HTTP/1.1.
+//
+// It prints the line "counting" when the warm-up is over, and at the end of the counted time one line with three
+// numbers: successful operations, failed requests, and the 99th percentile of the latency in nanoseconds. The caller
+// samples the CPU time of the servers at these two lines.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+var (
+	name       = flag.String("workload", "put", "fill, or a workload of docs/benchmarks.md")
+	endpoints  = flag.String("endpoints", "", "host:port of each server, separated by commas")
+	clients    = flag.Int("clients", 64, "requests in flight; for the workload watch, the watchers")
+	keys       = flag.Int("keys", 20000, "number of keys")
+	valueBytes = flag.Int("value-bytes", 256, "size of a value")
+	warmUp     = flag.Duration("warm-up", time.Second, "time before counting")
+	counted    = flag.Duration("counted", 5*time.Second, "counted time")
+)
+
+// A request sends one request for the key with this index and waits for its response.
+type request func(key int) error
+
+func main() {
+	log.SetFlags(0)
+	flag.Parse()
+	load := newWorkload(*name, strings.Split(*endpoints, ","))
+	if *name == "fill" {
+		fill(load)
+	} else {
+		measure(load)
+	}
+}
+
+// fill writes every key once.
+func fill(load *workload) {
+	var workers sync.WaitGroup
+	for first, send := range load.workers {
+		workers.Go(func() {
+			for key := first; key < *keys; key += len(load.workers) {
+				must(send(key))
+			}
+		})
+	}
+	workers.Wait()
+}
+
+// measure runs a closed loop: each worker sends its next request when it has the response to the last one.
+func measure(load *workload) {
+	start := time.Now().Add(*warmUp)
+	end := start.Add(*counted)
+	var failed atomic.Int64
+	var lock sync.Mutex
+	var latencies []time.Duration
+	for _, send := range load.workers {
+		go func() {
+			for sent := time.Now(); sent.Before(end); sent = time.Now() {
+				err := send(rand.IntN(*keys))
+				if now := time.Now(); err != nil {
+					if failed.Add(1) == 1 {
+						log.Print(err)
+					}
+				} else if now.After(start) {
+					lock.Lock()
+					latencies = append(latencies, now.Sub(sent))
+					lock.Unlock()
+				}
+			}
+		}()
+	}
+
+	time.Sleep(time.Until(start))
+	eventsBefore := load.events.Load()
+	fmt.Println("counting")
+	time.Sleep(time.Until(end))
+
+	lock.Lock()
+	if len(latencies) == 0 {
+		log.Fatal("no request succeeded")
+	}
+	operations := int64(len(latencies))
+	if load.countsEvents {
+		operations = load.events.Load() - eventsBefore
+	}
+	slices.Sort(latencies)
+	fmt.Println(operations, failed.Load(), latencies[len(latencies)*99/100].Nanoseconds())
+}
+
+func must(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}

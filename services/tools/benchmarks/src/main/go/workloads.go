@@ -1,0 +1,163 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"sync/atomic"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+const (
+	connectionsPerServer = 2
+	listedKeys           = 500
+	objectBytes          = 2048
+	watchWriters         = 8
+)
+
+type workload struct {
+	workers []request
+	// Whether the operations are the events that watchers receive, and not the requests of the workers.
+	countsEvents bool
+	events       atomic.Int64
+}
+
+// newWorkload spreads the clients evenly over the servers, as a Kubernetes Service does.
+func newWorkload(name string, servers []string) *workload {
+	load := &workload{}
+	if method, header, ok := httpWorkload(name); ok {
+		for i := range *clients {
+			load.workers = append(load.workers, httpRequest(servers[i%len(servers)], method, header))
+		}
+		return load
+	}
+
+	connections := make([]*clientv3.Client, connectionsPerServer*len(servers))
+	for i := range connections {
+		var err error
+		connections[i], err = clientv3.New(clientv3.Config{Endpoints: []string{servers[i%len(servers)]}})
+		must(err)
+	}
+	workers := *clients
+	if name == "watch" {
+		load.countsEvents, workers = true, watchWriters
+		for i := range *clients {
+			go load.watch(connections[i%len(connections)])
+		}
+	}
+	for i := range workers {
+		load.workers = append(load.workers, etcdRequest(name, connections[i%len(connections)], i))
+	}
+	return load
+}
+
+func (load *workload) watch(client *clientv3.Client) {
+	for response := range client.Watch(context.Background(), "watch/", clientv3.WithPrefix()) {
+		must(response.Err())
+		load.events.Add(int64(len(response.Events)))
+	}
+}
+
+func etcdRequest(name string, client *clientv3.Client, worker int) request {
+	ctx, value := context.Background(), randomText(*valueBytes)
+	put := func(key string) error {
+		_, err := client.Put(ctx, key, value)
+		return err
+	}
+	get := func(wanted int, key string, options ...clientv3.OpOption) error {
+		response, err := client.Get(ctx, key, options...)
+		if err == nil && len(response.Kvs) != wanted {
+			return fmt.Errorf("read %d keys at %s, expected %d", len(response.Kvs), key, wanted)
+		}
+		return err
+	}
+	switch name {
+	case "put", "fill":
+		return func(key int) error { return put(keyName(key)) }
+	case "watch":
+		return func(key int) error { return put("watch/" + keyName(key)) }
+	case "get":
+		return func(key int) error { return get(1, keyName(key)) }
+	case "list":
+		return func(key int) error {
+			first := key % (*keys - listedKeys)
+			return get(listedKeys, keyName(first), clientv3.WithRange(keyName(first+listedKeys)))
+		}
+	case "update":
+		return update(client, "registry/"+keyName(worker))
+	}
+	log.Fatalf("there is no workload %q", name)
+	return nil
+}
+
+// update sends the transaction of Kubernetes' API server: put the object if its revision is unchanged, else read it.
+func update(client *clientv3.Client, key string) request {
+	object, revision := randomText(objectBytes), int64(0)
+	return func(int) error {
+		response, err := client.Txn(context.Background()).
+			If(clientv3.Compare(clientv3.ModRevision(key), "=", revision)).
+			Then(clientv3.OpPut(key, object)).
+			Else(clientv3.OpGet(key)).
+			Commit()
+		switch {
+		case err != nil:
+		case response.Succeeded:
+			revision = response.Header.Revision
+		default:
+			revision = response.Responses[0].GetResponseRange().Kvs[0].ModRevision
+		}
+		return err
+	}
+}
+
+func httpWorkload(name string) (method, header string, ok bool) {
+	switch name {
+	case "http-put":
+		return http.MethodPut, "", true
+	case "http-get":
+		return http.MethodGet, "", true
+	case "proxied-get":
+		return http.MethodGet, "X-Request-Id: 1\r\n", true
+	}
+	return "", "", false
+}
+
+// httpRequest uses one connection without http.Client, whose goroutines would take much of the CPU from the servers.
+func httpRequest(server, method, header string) request {
+	connection, err := net.Dial("tcp", server)
+	must(err)
+	responses, body := bufio.NewReader(connection), ""
+	if method == http.MethodPut {
+		body = randomText(*valueBytes)
+		header += fmt.Sprintf("Content-Length: %d\r\n", len(body))
+	}
+	return func(key int) error {
+		_, err := fmt.Fprintf(connection, "%s /v1/kv/%s HTTP/1.1\r\nHost: %s\r\n%s\r\n%s", method, keyName(key), server, header, body)
+		must(err)
+		response, err := http.ReadResponse(responses, nil)
+		must(err)
+		_, err = io.Copy(io.Discard, response.Body)
+		must(err)
+		if response.StatusCode >= http.StatusMultipleChoices {
+			return fmt.Errorf("%s %s: %s", method, keyName(key), response.Status)
+		}
+		return nil
+	}
+}
+
+func keyName(index int) string {
+	return fmt.Sprintf("bench/%018d", index)
+}
+
+// randomText returns bytes that no compression can shrink.
+func randomText(size int) string {
+	bytes := make([]byte, size)
+	rand.Read(bytes)
+	return string(bytes)
+}

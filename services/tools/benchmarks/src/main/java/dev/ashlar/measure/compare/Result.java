@@ -1,0 +1,31 @@
+package dev.ashlar.measure.compare;
+
+/**
+ * What one target did under one load, in one round or in several.
+ *
+ * @param p99NanosSum the sum of the rounds' 99th percentiles
+ * @param cpuSeconds CPU time of all processes of the cluster, coordinators included
+ */
+record Result(int rounds, double seconds, long operations, long failed, long p99NanosSum, double cpuSeconds) {
+    Result plus(Result other) {
+        return new Result(
+                rounds + other.rounds,
+                seconds + other.seconds,
+                operations + other.operations,
+                failed + other.failed,
+                p99NanosSum + other.p99NanosSum,
+                cpuSeconds + other.cpuSeconds);
+    }
+
+    double perSecond() {
+        return operations / seconds;
+    }
+
+    double p99Millis() {
+        return p99NanosSum / 1e6 / rounds;
+    }
+
+    double cpuMicros() {
+        return cpuSeconds * 1e6 / operations;
+    }
+}
