@@ -74,7 +74,8 @@ public final class Compare implements Callable<Integer> {
 
     @Option(
             names = "--released",
-            description = "built sources of the last release, for the targets released and upgraded (its data, run by HOME)")
+            description =
+                    "built sources of the last release, for the targets released and upgraded (its data, run by HOME)")
     Path released;
 
     @Option(names = "--dir", description = "where data goes; emptied first (default HOME/.ashlar/bench)")
@@ -95,8 +96,8 @@ public final class Compare implements Callable<Integer> {
         List<Contestant> running = new ArrayList<>();
         try {
             for (String name : targets) {
-                running.add(
-                        Contestant.start(name, running.size(), data.resolve(name), home, Optional.ofNullable(released)));
+                running.add(Contestant.start(
+                        name, running.size(), data.resolve(name), home, Optional.ofNullable(released)));
             }
             for (Contestant target : running) {
                 prepare(generator, target, loads);

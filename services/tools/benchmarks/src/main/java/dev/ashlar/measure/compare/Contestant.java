@@ -21,8 +21,8 @@ import dev.ashlar.measure.process.EtcdCluster;
  */
 record Contestant(String name, Cluster cluster, List<InetSocketAddress> etcdApi, List<InetSocketAddress> httpApi) {
     /** The kind of stores and their number of shards. The suffixes of release 0.1.0 name what now holds for all. */
-    private static final Pattern STORES = Pattern.compile(
-            "(?<kind>jvm|ashlar|native|released|upgraded)(-(?<shards>\\d{1,3}))?(-any|-etcd-api)?");
+    private static final Pattern STORES =
+            Pattern.compile("(?<kind>jvm|ashlar|native|released|upgraded)(-(?<shards>\\d{1,3}))?(-any|-etcd-api)?");
 
     private static final int ETCD_PORT = 23_790;
     private static final int ASHLAR_PORT = 28_080;
@@ -67,6 +67,7 @@ record Contestant(String name, Cluster cluster, List<InetSocketAddress> etcdApi,
     /** Resident memory of the three servers that hold the data. */
     long residentBytes() {
         List<LocalProcess> servers = cluster instanceof AshlarCluster ashlar ? ashlar.stores() : cluster.processes();
-        return ProcessStat.sample(servers.stream().map(LocalProcess::pid).toList()).rssBytes();
+        return ProcessStat.sample(servers.stream().map(LocalProcess::pid).toList())
+                .rssBytes();
     }
 }

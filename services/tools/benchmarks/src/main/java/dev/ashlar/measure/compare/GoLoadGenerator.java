@@ -42,11 +42,17 @@ record GoLoadGenerator(Path program, int keys, int valueBytes) {
             lines.readLine();
             ProcessStat.Sample before = ProcessStat.sample(target.cluster().pids());
             String counts = lines.readLine();
-            double cpu = ProcessStat.sample(target.cluster().pids()).since(before).cpuSeconds();
+            double cpu =
+                    ProcessStat.sample(target.cluster().pids()).since(before).cpuSeconds();
             check(process, target);
             String[] numbers = counts.split(" ", -1);
             return new Result(
-                    1, seconds, Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), Long.parseLong(numbers[2]), cpu);
+                    1,
+                    seconds,
+                    Long.parseLong(numbers[0]),
+                    Long.parseLong(numbers[1]),
+                    Long.parseLong(numbers[2]),
+                    cpu);
         }
     }
 

@@ -84,7 +84,8 @@ final class Report {
         results.forEach((load, row) -> chart.group(
                 load.label(),
                 series.stream()
-                        .map(target -> 100 * figure.applyAsDouble(row.get(target)) / figure.applyAsDouble(row.get(ETCD)))
+                        .map(target ->
+                                100 * figure.applyAsDouble(row.get(target)) / figure.applyAsDouble(row.get(ETCD)))
                         .toList()));
     }
 }
