@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -15,7 +16,11 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.filter.Origins;
 import dev.ashlar.common.disk.StartRefusedException;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.Origin;
+import dev.ashlar.etcd.server.CallListener;
 import dev.ashlar.etcd.server.EtcdServer;
 import dev.ashlar.store.config.StoreConfig;
 
@@ -24,7 +29,6 @@ import dev.ashlar.store.config.StoreConfig;
 public class EtcdPort {
     private static final Logger LOG = Logger.getLogger(EtcdPort.class);
     private static final long WAIT_S = 10;
-    private static final int IDLE_TIMEOUT_S = 3_600;
 
     private final Vertx vertx;
     private final StoreConfig config;
@@ -68,12 +72,15 @@ public class EtcdPort {
                 .setHost(ConfigProvider.getConfig().getValue("quarkus.http.host", String.class))
                 .setPort(config.etcdPort())
                 .setTcpNoDelay(true)
-                .setIdleTimeout(IDLE_TIMEOUT_S);
+                // As in etcd, a watch may be silent for ever. The kernel finds clients that have vanished.
+                .setTcpKeepAlive(true);
         access.certificates().ifPresent(certificates -> certificates.serveApi(options.setSsl(true)));
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {
             int loops = ConfigProvider.getConfig().getValue("quarkus.vertx.event-loops-pool-size", Integer.class);
-            server = Optional.of(EtcdServer.open(vertx, options, backends, config.etcdProgressMs(), loops)
+            EtcdServer.Settings settings =
+                    new EtcdServer.Settings(config.etcdProgressMs(), loops, origins(), CallListener.NONE);
+            server = Optional.of(EtcdServer.open(vertx, options, backends, settings)
                     .toCompletionStage()
                     .toCompletableFuture()
                     .get(WAIT_S, TimeUnit.SECONDS));
@@ -88,6 +95,19 @@ public class EtcdPort {
             Thread.currentThread().interrupt();
             throw new StartRefusedException("interrupted");
         }
+    }
+
+    /** The rule of the HTTP API for web pages. No page has a token, so a cluster with tokens needs none. */
+    private Predicate<Exchange> origins() {
+        Origins origins = Origins.of(config.corsOrigins());
+        return request -> {
+            if (access.isOn()) {
+                return true;
+            }
+            Origin origin = request.origin();
+            String authority = origin.url().substring(origin.url().indexOf("://") + 3);
+            return origins.permits(request::header, authority, Origins.isLoopback(origin.address()));
+        };
     }
 
     private void askForCertificates(HttpServerOptions options, Path authorities) {

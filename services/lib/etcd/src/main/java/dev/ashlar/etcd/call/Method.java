@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -59,6 +60,7 @@ import dev.ashlar.etcd.proto.HashRequest;
 import dev.ashlar.etcd.proto.HashResponse;
 import dev.ashlar.etcd.proto.HealthCheckRequest;
 import dev.ashlar.etcd.proto.HealthCheckResponse;
+import dev.ashlar.etcd.proto.HealthListResponse;
 import dev.ashlar.etcd.proto.LeaderRequest;
 import dev.ashlar.etcd.proto.LeaderResponse;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
@@ -143,6 +145,17 @@ public enum Method {
     HEALTH(
             By.ANY_STORE,
             "grpc.health.v1.Health/Check",
+            HealthCheckRequest.getDefaultInstance(),
+            HealthCheckResponse.getDefaultInstance()),
+    /** Its request is empty, and so a valid request of {@link #HEALTH}. */
+    HEALTH_LIST(
+            By.ANY_STORE,
+            "grpc.health.v1.Health/List",
+            HealthCheckRequest.getDefaultInstance(),
+            HealthListResponse.getDefaultInstance()),
+    HEALTH_WATCH(
+            By.STREAM,
+            "grpc.health.v1.Health/Watch",
             HealthCheckRequest.getDefaultInstance(),
             HealthCheckResponse.getDefaultInstance()),
     HASH(
@@ -372,7 +385,9 @@ public enum Method {
         this.name = name.contains(".") ? name : DEFAULT_PACKAGE + name;
         this.request = request;
         this.answer = answer;
-        this.paths = Arrays.stream(paths).map(path -> "/v3/" + path).toList();
+        this.paths = Arrays.stream(paths)
+                .flatMap(path -> Stream.of("/v3/" + path, "/v3beta/" + path))
+                .toList();
     }
 
     /** The call of a path in gRPC, such as {@code /etcdserverpb.KV/Put}. */

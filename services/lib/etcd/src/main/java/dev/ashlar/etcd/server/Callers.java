@@ -8,6 +8,8 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
+import io.vertx.core.Future;
+
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Origin;
@@ -17,18 +19,28 @@ final class Callers {
     /** Key under which a TLS session remembers the name in its certificate. */
     private static final String NAME = Callers.class.getName();
 
+    private static final String BEARER = "Bearer ";
+
     private Callers() {}
 
-    /** @param token what the request shows as its token; empty for none */
-    static Caller of(Exchange request, String token) {
+    /** @param gone completes when the client does not wait for the response any more */
+    static Caller of(Exchange request, Future<Void> gone) {
         Origin origin = request.origin();
         return new Caller(
-                token,
+                token(request),
                 origin.session().map(Callers::certified).orElse(""),
                 origin.address(),
                 origin.url(),
                 System.currentTimeMillis(),
-                request.gone());
+                gone);
+    }
+
+    private static String token(Exchange request) {
+        if (GrpcCodec.isFor(request)) {
+            return request.header("token");
+        }
+        String header = request.header("authorization");
+        return header.startsWith(BEARER) ? header.substring(BEARER.length()) : header;
     }
 
     private static String certified(SSLSession session) {

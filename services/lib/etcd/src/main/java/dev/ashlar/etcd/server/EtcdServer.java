@@ -3,7 +3,9 @@ package dev.ashlar.etcd.server;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 
 import io.vertx.core.AbstractVerticle;
 import io.vertx.core.DeploymentOptions;
@@ -16,9 +18,9 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.HttpPort;
 import dev.ashlar.etcd.http.PortMemory;
-import dev.ashlar.etcd.state.EtcdError;
 
 /**
  * etcd's API on one port: gRPC, and JSON for everything else. Each event loop has a part of the connections, and everything
@@ -35,18 +37,29 @@ public final class EtcdServer {
     }
 
     /**
-     * Opens the port.
+     * Settings of the port beside those of its socket.
      *
      * @param progressEveryMs how often watches that asked for it learn that nothing has happened
-     * @param eventLoops number of event loops that serve it
+     * @param eventLoops number of event loops that serve the port
+     * @param origins whether a request to the JSON gateway may pass, since it is not that of a foreign web page
      */
-    public static Future<EtcdServer> open(
+    public record Settings(long progressEveryMs, int eventLoops, Predicate<Exchange> origins, CallListener listener) {}
+
+    /** Opens a port that serves every web page and records no calls. */
+    static Future<EtcdServer> open(
             Vertx vertx, HttpServerOptions options, Backends backends, long progressEveryMs, int eventLoops) {
+        return open(
+                vertx, options, backends, new Settings(progressEveryMs, eventLoops, any -> true, CallListener.NONE));
+    }
+
+    /** Opens the port. */
+    public static Future<EtcdServer> open(
+            Vertx vertx, HttpServerOptions options, Backends backends, Settings settings) {
         loadMessages();
         EtcdServer server = new EtcdServer(vertx);
         return vertx.deployVerticle(
-                        () -> server.new Loop(options, backends, progressEveryMs),
-                        new DeploymentOptions().setInstances(eventLoops))
+                        () -> server.new Loop(options, backends, settings),
+                        new DeploymentOptions().setInstances(settings.eventLoops()))
                 .map(id -> {
                     server.deployment = id;
                     return server;
@@ -76,14 +89,14 @@ public final class EtcdServer {
 
         private final HttpPort port;
         private final Backends backends;
-        private final long progressEveryMs;
+        private final Settings settings;
         /** What serves each keyspace that has clients. */
         private final Map<Backend, Service> services = new HashMap<>();
 
-        Loop(HttpServerOptions options, Backends backends, long progressEveryMs) {
+        Loop(HttpServerOptions options, Backends backends, Settings settings) {
             this.port = new HttpPort(options, memory, this::handle);
             this.backends = backends;
-            this.progressEveryMs = progressEveryMs;
+            this.settings = settings;
         }
 
         @Override
@@ -92,36 +105,44 @@ public final class EtcdServer {
                 services.values().forEach(Service::check);
                 services.values().removeIf(Service::isIdle);
             });
-            vertx.setPeriodic(progressEveryMs, timer -> services.values().forEach(Service::notifyProgress));
+            vertx.setPeriodic(
+                    settings.progressEveryMs(), timer -> services.values().forEach(Service::notifyProgress));
             loops.add(this);
             port.open(vertx).onComplete(started);
         }
 
         private void handle(Exchange request) {
-            String encoding = request.header("grpc-encoding");
-            if (!encoding.isEmpty() && !encoding.equals("identity")) {
-                // A few bytes could become very many.
-                Refusals.send(request, EtcdError.COMPRESSED);
+            if (GrpcCodec.isFor(request)) {
+                call(request, new GrpcCodec((Http2Stream) request));
                 return;
             }
-            Future<Backend> keyspace = backends.of(request.origin().host());
-            if (keyspace.succeeded()) {
-                serve(request, keyspace.result());
-                return;
+            Optional<Method> method = Method.at(request.path());
+            if (method.isPresent()) {
+                call(request, new JsonCodec(vertx, request, method.get(), settings.origins()));
+            } else {
+                keyspace(request)
+                        .onSuccess(backend -> new Pages(backend).handle(request))
+                        .onFailure(cause -> Refusals.send(request, Refusals.exceptionOf(cause)));
             }
-            request.hold();
-            keyspace.onSuccess(backend -> {
-                        // A client that has gone would never end its streams.
-                        if (!request.gone().isComplete()) {
-                            serve(request, backend);
-                        }
-                    })
-                    .onFailure(cause -> Refusals.send(request, Refusals.errorOf(cause)));
         }
 
-        private void serve(Exchange request, Backend backend) {
-            services.computeIfAbsent(backend, first -> new Service(vertx, backend))
-                    .handle(request);
+        private void call(Exchange request, Codec codec) {
+            Call call = new Call(vertx, request, codec, settings.listener());
+            if (call.start()) {
+                keyspace(request).onComplete(backend -> serviceOf(backend).serve(call), call::fail);
+            }
+        }
+
+        private Future<Backend> keyspace(Exchange request) {
+            Future<Backend> keyspace = backends.of(request.origin().host());
+            if (!keyspace.succeeded()) {
+                request.hold();
+            }
+            return keyspace;
+        }
+
+        private Service serviceOf(Backend backend) {
+            return services.computeIfAbsent(backend, first -> new Service(vertx, backend));
         }
 
         void drain() {

@@ -1,52 +1,82 @@
 package dev.ashlar.etcd.server;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+import com.google.protobuf.Message;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.call.Backend;
-import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.http.Http2Stream;
+import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.call.Method;
 
 /** What serves the clients of one keyspace on one event loop. */
 final class Service {
     private static final long IDLE_NANOS = 600_000_000_000L;
 
-    private final Streams streams;
-    private final GrpcCalls grpc;
-    private final JsonCalls json;
-    private long usedNanos;
+    private final Backend backend;
+    private final Calls calls;
+    private final Streams watches;
+    private final Health health;
+    private final StreamCalls streamCalls;
+    private final Set<Call> streams = new HashSet<>();
+    private long usedNanos = System.nanoTime();
 
     Service(Vertx vertx, Backend backend) {
-        Calls calls = new Calls(vertx, backend);
-        streams = new Streams(backend);
-        StreamCalls streamCalls = new StreamCalls(vertx, backend, streams);
-        grpc = new GrpcCalls(calls, streamCalls);
-        json = new JsonCalls(vertx, calls, streamCalls, backend);
+        this.backend = backend;
+        calls = new Calls(vertx, backend);
+        watches = new Streams(backend);
+        health = new Health(backend);
+        streamCalls = new StreamCalls(vertx, backend, watches);
     }
 
-    void handle(Exchange request) {
+    Backend backend() {
+        return backend;
+    }
+
+    /** Serves a call, whose body has not been read. */
+    void serve(Call call) {
         usedNanos = System.nanoTime();
-        if (Refusals.isGrpc(request)) {
-            grpc.handle((Http2Stream) request);
-        } else {
-            json.handle(request);
-        }
+        call.serve(this);
     }
 
+    /** The encoded response of a unary call. */
+    Future<byte[]> answer(Method method, Message request, Caller caller) {
+        return method == Method.HEALTH || method == Method.HEALTH_LIST
+                ? health.answer(method, request)
+                : calls.answer(method, request, caller);
+    }
+
+    /** Throws an {@link dev.ashlar.etcd.state.EtcdException} when there are too many streams. */
+    StreamCalls.Requests openStream(Call call, Method method, AnswerStream responses) {
+        streams.add(call);
+        call.caller().gone().onComplete(left -> streams.remove(call));
+        return method == Method.HEALTH_WATCH
+                ? request -> health.watch(request, call.caller(), responses)
+                : streamCalls.open(method, call.caller(), responses);
+    }
+
+    /** Ends the streams that cannot go on. Must be called now and then. */
     void check() {
-        streams.check();
+        List.copyOf(streams).forEach(Call::checkLeader);
+        watches.check();
+        health.check();
     }
 
     void notifyProgress() {
-        streams.notifyProgress();
+        watches.notifyProgress();
     }
 
-    /** Sends the clients of streams to another store. */
+    /** Sends the clients of watches to another store. */
     void endStreams() {
-        streams.failAll();
+        watches.failAll();
+        health.endAll();
     }
 
-    /** Whether nobody has used it for so long that no answer can be on its way. */
+    /** Whether nobody has used it for so long that no response can be on its way. */
     boolean isIdle() {
-        return streams.size() == 0 && System.nanoTime() - usedNanos > IDLE_NANOS;
+        return streams.isEmpty() && System.nanoTime() - usedNanos > IDLE_NANOS;
     }
 }

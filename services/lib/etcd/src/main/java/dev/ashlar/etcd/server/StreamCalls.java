@@ -26,6 +26,14 @@ final class StreamCalls {
 
         /** No more requests come. */
         default void end() {}
+
+        /** Whether another request is welcome. A client whose requests are not read is slowed down by flow control. */
+        default boolean isReady() {
+            return true;
+        }
+
+        /** Has a task run each time {@link #isReady} has turned true. */
+        default void whenReady(Runnable task) {}
     }
 
     private final Vertx vertx;

@@ -21,6 +21,12 @@ public enum EtcdError {
     TOO_MANY_REQUESTS(Code.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
     STOPPING(Code.UNAVAILABLE, "etcdserver: server stopped"),
     NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
+    /** {@link #NO_LEADER} for clients that did not ask for that error by the metadata {@code hasleader}. */
+    LEADER_UNREACHABLE(
+            Code.UNAVAILABLE,
+            "ashlar: this store cannot reach a leader; nothing was changed. Try again, or ask another store"),
+    DEADLINE_EXCEEDED(Code.DEADLINE_EXCEEDED, "context deadline exceeded"),
+    CANCELED(Code.CANCELED, "context canceled"),
     TIMEOUT(Code.UNAVAILABLE, "etcdserver: request timed out"),
     INVALID_TOKEN(Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
     AUTH_FAILED(Code.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),
@@ -46,7 +52,26 @@ public enum EtcdError {
     NOT_SERVED(Code.UNIMPLEMENTED, "ashlar: this call of etcd's API is not served"),
     STREAM_NOT_SORTED(Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders"),
     STREAM_NOT_FILTERED(Code.UNIMPLEMENTED, "RangeStream does not support revision filters"),
-    COMPRESSED(Code.UNIMPLEMENTED, "ashlar: compressed messages are not taken; switch the client's compression off"),
+    COMPRESSED(
+            Code.UNIMPLEMENTED,
+            "ashlar: the compression of the request is not supported; nothing was changed. Use `grpc-encoding: gzip`, or none"),
+    NOT_POST(Code.INTERNAL, "ashlar: a gRPC request must have the method POST; nothing was changed"),
+    NOT_GRPC(
+            Code.INVALID_ARGUMENT,
+            "ashlar: a gRPC request must have the content type application/grpc; nothing was changed"),
+    BAD_TIMEOUT(Code.INVALID_ARGUMENT, "ashlar: grpc-timeout must be 1 to 8 digits and a unit; nothing was changed"),
+    UNKNOWN_SERVICE(Code.NOT_FOUND, "unknown service"),
+    FOREIGN_PAGE(
+            Code.PERMISSION_DENIED,
+            "ashlar: a web page of another origin may not use this cluster, which asks for no tokens; nothing was changed."
+                    + " Name the origin in ASHLAR_CORS_ORIGINS to permit it"),
+    WATCH_INTERRUPTED(
+            Code.UNAVAILABLE,
+            "ashlar: a revision was compacted while its events were being sent; open the watch again"),
+    PREV_KV_TOO_LARGE(
+            Code.RESOURCE_EXHAUSTED,
+            "ashlar: this store has no replica, and the leader runs version 0.1, which passes on 64 MiB of previous values"
+                    + " for one revision at most. Watch at a store with a replica"),
     NOT_FINALIZED(
             Code.FAILED_PRECONDITION,
             "ashlar: this cluster still has the data format of an older version; run `ashlar finalize` to use etcd's API"),
@@ -89,8 +114,10 @@ public enum EtcdError {
 
     /** Codes of gRPC. */
     public enum Code {
+        CANCELED(1, 499),
         UNKNOWN(2, 500),
         INVALID_ARGUMENT(3, 400),
+        DEADLINE_EXCEEDED(4, 504),
         NOT_FOUND(5, 404),
         PERMISSION_DENIED(7, 403),
         RESOURCE_EXHAUSTED(8, 429),

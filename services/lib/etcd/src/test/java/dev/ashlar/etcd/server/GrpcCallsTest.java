@@ -73,7 +73,7 @@ class GrpcCallsTest {
     }
 
     private String error(String path, Buffer body) {
-        return call(path, GrpcCalls.TYPE, body).error();
+        return call(path, GrpcCodec.TYPE, body).error();
     }
 
     private static Buffer message(byte[] bytes) {
@@ -121,7 +121,7 @@ class GrpcCallsTest {
         String value = "0123456789".repeat(100_000);
         backend.put("key", value);
 
-        Answer answer = call("/etcdserverpb.Maintenance/Snapshot", GrpcCalls.TYPE, message(new byte[0]));
+        Answer answer = call("/etcdserverpb.Maintenance/Snapshot", GrpcCodec.TYPE, message(new byte[0]));
 
         ByteString file = ByteString.EMPTY;
         for (int from = 0, end; from < answer.body().length(); from = end) {

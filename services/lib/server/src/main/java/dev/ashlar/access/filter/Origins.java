@@ -1,8 +1,10 @@
 package dev.ashlar.access.filter;
 
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,7 +30,6 @@ import dev.ashlar.common.error.ErrorCode;
  * then: connections within a machine must also ask for a name of it. Immutable.
  */
 public final class Origins {
-    private static final String SITE = "Sec-Fetch-Site";
     private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
     private static final int PREFLIGHT_S = 600;
     /** An address, not a name that begins like one. */
@@ -94,18 +95,9 @@ public final class Origins {
         if (SAFE.contains(request.method())) {
             return;
         }
-        String site = request.getHeader(SITE);
-        String origin = request.getHeader(HttpHeaders.ORIGIN);
-        if ((site == null && origin == null) || (origin != null && permitted.contains(origin))) {
-            return;
-        }
-        boolean own = site == null ? isOwn(origin, request) : site.equals("same-origin") || site.equals("none");
-        if (site == null && isLocal(request) && !isLocal(request.authority())) {
-            // The page has led its own name to this machine. Over https, and to localhost, browsers say where it comes
-            // from.
-            own = false;
-        }
-        if (!own) {
+        boolean isLocal = isLoopback(request.localAddress()) && isLoopback(request.remoteAddress());
+        if (!permits(request::getHeader, request.getHeader(HttpHeaders.HOST), isLocal)) {
+            String origin = request.getHeader(HttpHeaders.ORIGIN);
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "a web page of " + (origin == null ? "another origin" : origin)
@@ -114,9 +106,24 @@ public final class Origins {
         }
     }
 
-    /** Whether a process of this machine has connected to the address of this machine alone. */
-    private static boolean isLocal(HttpServerRequest request) {
-        return isLoopback(request.localAddress()) && isLoopback(request.remoteAddress());
+    /**
+     * Whether a request may change something, since it is not that of a page of another origin.
+     *
+     * @param headers gives the value of a header by its name in lower case; null or empty when there is none
+     * @param authority host and port that the request names; null when it names none
+     * @param isLocal whether a process of this machine has connected to the address of this machine alone
+     */
+    public boolean permits(UnaryOperator<String> headers, String authority, boolean isLocal) {
+        String site = Objects.requireNonNullElse(headers.apply("sec-fetch-site"), "");
+        String origin = Objects.requireNonNullElse(headers.apply("origin"), "");
+        if ((site.isEmpty() && origin.isEmpty()) || permitted.contains(origin)) {
+            return true;
+        }
+        if (!site.isEmpty()) {
+            return site.equals("same-origin") || site.equals("none");
+        }
+        // A page may have led its own name to this machine. Over https, and to localhost, browsers name the site.
+        return isOwn(origin, authority) && (!isLocal || isLocal(HostAndPort.parseAuthority(authority, -1)));
     }
 
     private static boolean isLoopback(SocketAddress address) {
@@ -127,7 +134,8 @@ public final class Origins {
         return authority != null && (authority.host().equalsIgnoreCase("localhost") || isLoopback(authority.host()));
     }
 
-    private static boolean isLoopback(String host) {
+    /** Whether an address is one of this machine alone. */
+    public static boolean isLoopback(String host) {
         return LOOPBACK.matcher(host).matches()
                 || host.equals("::1")
                 || host.equals("[::1]")
@@ -135,8 +143,8 @@ public final class Origins {
     }
 
     /** By the address that the browser asked; its scheme may be that of a proxy. */
-    private static boolean isOwn(String origin, HttpServerRequest request) {
+    private static boolean isOwn(String origin, String authority) {
         int host = origin.indexOf("://") + 3;
-        return host >= 3 && origin.substring(host).equalsIgnoreCase(request.getHeader(HttpHeaders.HOST));
+        return host >= 3 && origin.substring(host).equalsIgnoreCase(authority);
     }
 }

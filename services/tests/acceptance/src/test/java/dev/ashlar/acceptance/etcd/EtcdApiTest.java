@@ -29,7 +29,8 @@ class EtcdApiTest {
     void everyStoreServesTheSameKeysThroughChangesOfTheLeader() throws Exception {
         try (EtcdCluster etcd = EtcdCluster.start("etcd-api").finalized()) {
             List<ServerProcess> stores = etcd.cluster().stores();
-            assertThat(compressed(stores.getFirst())).contains("compressed messages are not taken");
+            assertThat(putOfAForeignPage(stores.getFirst()).statusCode()).isEqualTo(403);
+            assertThat(etcd.get(stores.getFirst(), "page")).isEmpty();
             long last = 0;
             for (ServerProcess store : stores) {
                 long revision = etcd.put(store, "key", "by " + store.name());
@@ -150,14 +151,14 @@ class EtcdApiTest {
         }
     }
 
-    /** The answer to a request that says that its messages are compressed. */
-    private static String compressed(ServerProcess store) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(EtcdCluster.url(store) + "/v3/kv/range"))
-                .header("grpc-encoding", "gzip")
-                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+    private static HttpResponse<String> putOfAForeignPage(ServerProcess store) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(EtcdCluster.url(store) + "/v3/kv/put"))
+                .header("Origin", "http://other.example")
+                .header("Sec-Fetch-Site", "cross-site")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"" + base64("page") + "\",\"value\":\"eA==\"}"))
                 .build();
         try (HttpClient client = HttpClient.newHttpClient()) {
-            return client.send(request, HttpResponse.BodyHandlers.ofString()).body();
+            return client.send(request, HttpResponse.BodyHandlers.ofString());
         }
     }
 }

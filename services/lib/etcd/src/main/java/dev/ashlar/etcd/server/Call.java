@@ -1,0 +1,245 @@
+package dev.ashlar.etcd.server;
+
+import java.util.Optional;
+
+import com.google.protobuf.Message;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
+
+/**
+ * One call of etcd's API, by gRPC or JSON, from its headers to its end. The rules for all calls are here:
+ *
+ * <ol>
+ *   <li>A call ends when its {@code grpc-timeout} has passed. Its work stops by {@link Caller#gone()}.
+ *   <li>A call with the metadata {@code hasleader: true} is refused while this store hears no leader, and such a stream ends.
+ *   <li>No other call gets the text {@code etcdserver: no leader}: etcd's clients close a watch for good when they see it.
+ *   <li>The {@link CallListener} learns of its end, once.
+ * </ol>
+ *
+ * <p>Belongs to one event loop.
+ */
+public final class Call {
+    private static final long NO_TIMER = -1;
+
+    private final Vertx vertx;
+    private final Exchange exchange;
+    private final Codec codec;
+    private final CallListener listener;
+    private final long beganNanos = System.nanoTime();
+    private final Promise<Void> gone = Promise.promise();
+    private final Caller caller;
+    private final boolean requiresLeader;
+
+    /** These four are null until the call has come that far. */
+    private Method method;
+
+    private Service service;
+    private Message onlyRequest;
+    private StreamCalls.Requests stream;
+
+    private long deadline = NO_TIMER;
+    private boolean isWorking;
+    /** How the call has ended for its client; null before. */
+    private Optional<EtcdError> outcome;
+
+    Call(Vertx vertx, Exchange exchange, Codec codec, CallListener listener) {
+        this.vertx = vertx;
+        this.exchange = exchange;
+        this.codec = codec;
+        this.listener = listener;
+        this.caller = Callers.of(exchange, gone.future());
+        this.requiresLeader = codec.metadata("hasleader").equals("true");
+    }
+
+    public Exchange exchange() {
+        return exchange;
+    }
+
+    public boolean isGrpc() {
+        return codec instanceof GrpcCodec;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    /** Empty when the request names no method that is served. */
+    public Optional<Method> method() {
+        return Optional.ofNullable(method);
+    }
+
+    /** Empty when the call was refused before its keyspace was found. */
+    public Optional<Backend> keyspace() {
+        return Optional.ofNullable(service).map(Service::backend);
+    }
+
+    /** The request of a unary call, once it is parsed. */
+    public Optional<Message> request() {
+        return Optional.ofNullable(onlyRequest);
+    }
+
+    /** Checks the head of the request, and starts the deadline. Returns false when that has ended the call. */
+    boolean start() {
+        try {
+            method = codec.method();
+            GrpcTimeout.millis(codec.metadata("grpc-timeout"))
+                    .ifPresent(ms -> deadline = vertx.setTimer(ms, late -> fail(EtcdError.DEADLINE_EXCEEDED)));
+            exchange.gone().onComplete(left -> ended(Optional.of(EtcdError.CANCELED)));
+        } catch (EtcdException refused) {
+            fail(refused);
+        }
+        return !isOver();
+    }
+
+    /** Reads the requests and serves them in a keyspace. */
+    void serve(Service keyspace) {
+        if (isOver()) {
+            return;
+        }
+        service = keyspace;
+        listener.began(this);
+        checkLeader();
+        if (!isOver()) {
+            codec.read(new Requests());
+        }
+    }
+
+    /** Ends the call if it requires a leader and there is none. */
+    void checkLeader() {
+        if (requiresLeader && service.backend().problem().orElse(null) == EtcdError.NO_LEADER) {
+            fail(EtcdError.NO_LEADER);
+        }
+    }
+
+    private boolean isOver() {
+        return outcome != null;
+    }
+
+    void fail(EtcdError error) {
+        fail(error.exception());
+    }
+
+    void fail(Throwable cause) {
+        EtcdException error = Refusals.exceptionOf(cause);
+        boolean wouldMislead = error.error() == EtcdError.NO_LEADER && !requiresLeader;
+        end(Optional.of(wouldMislead ? EtcdError.LEADER_UNREACHABLE.exception() : error));
+    }
+
+    private void end(Optional<EtcdException> error) {
+        end(error.map(EtcdException::error), () -> codec.end(error));
+    }
+
+    private void ended(Optional<EtcdError> error) {
+        end(error, () -> {});
+    }
+
+    private void end(Optional<EtcdError> error, Runnable tellClient) {
+        if (isOver()) {
+            return;
+        }
+        outcome = error;
+        if (deadline != NO_TIMER) {
+            vertx.cancelTimer(deadline);
+        }
+        tellClient.run();
+        if (!isWorking) {
+            report(error);
+        }
+        gone.complete();
+    }
+
+    private void report(Optional<EtcdError> error) {
+        listener.ended(this, error, System.nanoTime() - beganNanos);
+    }
+
+    private void worked(AsyncResult<byte[]> response) {
+        isWorking = false;
+        if (isOver()) {
+            report(response.succeeded() ? Optional.empty() : outcome);
+        } else if (response.succeeded()) {
+            end(Optional.empty(), () -> codec.respond(response.result()));
+        } else {
+            fail(response.cause());
+        }
+    }
+
+    /** The way of the requests from the codec to the service. */
+    private final class Requests implements Codec.Receiver {
+        @Override
+        public void permit(Message request) {
+            service.backend().permit(caller, request);
+        }
+
+        @Override
+        public boolean isReady() {
+            return !isOver() && (stream == null || stream.isReady());
+        }
+
+        @Override
+        public void receive(Message request) {
+            if (isOver()) {
+                return;
+            }
+            if (method.by() == Method.By.STREAM) {
+                stream().receive(request);
+                return;
+            }
+            onlyRequest = request;
+            Future<byte[]> response = service.answer(method, request, caller);
+            isWorking = true;
+            response.onComplete(Call.this::worked);
+        }
+
+        @Override
+        public void endOfRequests() {
+            if (!isOver() && method.by() == Method.By.STREAM) {
+                stream().end();
+            }
+        }
+
+        @Override
+        public void fail(Throwable cause) {
+            Call.this.fail(cause);
+        }
+
+        private StreamCalls.Requests stream() {
+            if (stream == null) {
+                stream = service.openStream(Call.this, method, new Responses());
+                stream.whenReady(() -> codec.read(this));
+            }
+            return stream;
+        }
+    }
+
+    /** The way of a stream's responses to the codec. */
+    private final class Responses implements AnswerStream {
+        @Override
+        public void send(byte[] response) {
+            codec.send(response);
+        }
+
+        @Override
+        public boolean isFull() {
+            return exchange.isFull();
+        }
+
+        @Override
+        public void whenRead(Runnable task) {
+            exchange.whenRead(task);
+        }
+
+        @Override
+        public void end(Optional<EtcdError> error) {
+            error.ifPresentOrElse(Call.this::fail, () -> Call.this.end(Optional.empty()));
+        }
+    }
+}

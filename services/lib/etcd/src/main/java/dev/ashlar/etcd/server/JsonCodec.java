@@ -1,0 +1,123 @@
+package dev.ashlar.etcd.server;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+import com.google.protobuf.Message;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.etcd.call.Checks;
+import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
+
+/** One call by etcd's JSON gateway. The responses of a stream are one JSON object a line. */
+final class JsonCodec implements Codec {
+    /** Base64 and names make a request longer than its message. */
+    private static final int BODY_BYTES_MAX = 2 * Checks.REQUEST_BYTES_MAX;
+
+    private static final int LONG_BYTES = 64 << 10;
+
+    private final Vertx vertx;
+    private final Exchange exchange;
+    private final Method method;
+    private final Predicate<Exchange> origins;
+    private boolean isRead;
+    private boolean hasBegun;
+
+    /** @param origins whether a request is not that of a foreign web page */
+    JsonCodec(Vertx vertx, Exchange exchange, Method method, Predicate<Exchange> origins) {
+        this.vertx = vertx;
+        this.exchange = exchange;
+        this.method = method;
+        this.origins = origins;
+    }
+
+    @Override
+    public Method method() {
+        if (!exchange.method().equals("POST")) {
+            throw EtcdError.NOT_SERVED.exception();
+        }
+        if (!origins.test(exchange)) {
+            throw EtcdError.FOREIGN_PAGE.exception();
+        }
+        return method;
+    }
+
+    @Override
+    public String metadata(String name) {
+        return exchange.header(name.startsWith("grpc-") ? name : "grpc-metadata-" + name);
+    }
+
+    // ---- Requests
+
+    /** The requests of a stream are all in one body of a bounded size, so they need no backpressure. */
+    @Override
+    public void read(Receiver receiver) {
+        if (!isRead) {
+            isRead = true;
+            exchange.read(
+                    BODY_BYTES_MAX,
+                    body -> deliver(body, receiver),
+                    () -> receiver.fail(EtcdError.REQUEST_TOO_LARGE.exception()));
+        }
+    }
+
+    private void deliver(byte[] body, Receiver receiver) {
+        try {
+            List<Message> requests = Json.read(body, method);
+            if (method.by() == Method.By.STREAM) {
+                requests.forEach(receiver::permit);
+            }
+            requests.forEach(receiver::receive);
+            receiver.endOfRequests();
+        } catch (EtcdException refused) {
+            receiver.fail(refused);
+        }
+    }
+
+    // ---- Responses
+
+    @Override
+    public void respond(byte[] response) {
+        if (response.length < LONG_BYTES) {
+            Refusals.json(exchange, 200, Json.write(response, method.answer()));
+            return;
+        }
+        // The conversion of a large response would hold up the other connections of this event loop.
+        vertx.executeBlocking(() -> Json.write(response, method.answer()), false)
+                .onSuccess(text -> Refusals.json(exchange, 200, text))
+                .onFailure(cause -> end(Optional.of(Refusals.exceptionOf(cause))));
+    }
+
+    @Override
+    public void send(byte[] response) {
+        line("result", Json.write(response, method.answer()));
+    }
+
+    private void begin() {
+        if (!hasBegun) {
+            hasBegun = true;
+            exchange.begin("application/json");
+        }
+    }
+
+    private void line(String name, String json) {
+        begin();
+        exchange.write(("{\"" + name + "\":" + json + "}\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void end(Optional<EtcdException> error) {
+        if (error.isPresent() && !hasBegun) {
+            Refusals.send(exchange, error.get());
+            return;
+        }
+        begin();
+        error.ifPresent(problem -> line("error", Refusals.problem(problem)));
+        exchange.end();
+    }
+}
