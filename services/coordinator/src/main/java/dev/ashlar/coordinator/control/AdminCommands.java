@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -29,7 +30,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * <p>Thread-safe.
  */
 public final class AdminCommands {
-    private static final String BY = "ordered by a person";
+
     private static final String BY_SCALE_IN = "its StatefulSet has become too small for it";
 
     private final Control control;
@@ -41,8 +42,8 @@ public final class AdminCommands {
     }
 
     /** Sets the intent of a store: serve, drain or decommission. */
-    public CompletableFuture<AdminAnswer> intent(String name, Intent intent) {
-        return intent(name, intent, false);
+    public CompletableFuture<AdminAnswer> intent(String name, Intent intent, Actor actor) {
+        return intent(name, intent, orderedBy(actor), false);
     }
 
     /**
@@ -50,10 +51,10 @@ public final class AdminCommands {
      * starts again.
      */
     public CompletableFuture<AdminAnswer> scaleIn(String name) {
-        return intent(name, Intent.DECOMMISSION, true);
+        return intent(name, Intent.DECOMMISSION, BY_SCALE_IN, true);
     }
 
-    private CompletableFuture<AdminAnswer> intent(String name, Intent intent, boolean scaleIn) {
+    private CompletableFuture<AdminAnswer> intent(String name, Intent intent, String by, boolean scaleIn) {
         StoreRecord store = store(control.seen().state(), name);
         boolean keeps = store.intent() == Intent.DECOMMISSION && intent == Intent.DRAIN;
         boolean same = store.intent() == intent && (scaleIn || !store.byScaleIn());
@@ -61,14 +62,13 @@ public final class AdminCommands {
             return CompletableFuture.completedFuture(
                     new AdminAnswer(name, store.state().word(), false));
         }
-        String by = scaleIn ? BY_SCALE_IN : BY;
         return control.commit(new ClusterCommand.SetIntent(store.id(), intent, by, wallMs.getAsLong(), scaleIn))
                 .thenApply(done -> new AdminAnswer(
                         name, store.withIntent(intent, scaleIn).state().word(), true));
     }
 
     /** Moves the leadership of a shard to a store. */
-    public CompletableFuture<AdminAnswer> transfer(int number, String to) {
+    public CompletableFuture<AdminAnswer> transfer(int number, String to, Actor actor) {
         Control.Seen seen = control.seen();
         ShardRecord shard = seen.state().shards().get(number);
         if (shard == null) {
@@ -86,7 +86,8 @@ public final class AdminCommands {
                 .filter(leader -> leader == voter.replica())
                 .isPresent();
         String subject = "shard " + number;
-        List<ClusterCommand> commands = ManualTransfer.decide(seen.state(), shard, voter, wallMs.getAsLong());
+        List<ClusterCommand> commands =
+                ManualTransfer.decide(seen.state(), shard, voter, orderedBy(actor), wallMs.getAsLong());
         if (commands.isEmpty()) {
             String state = leads ? to + " leads" : "moving to " + to;
             return CompletableFuture.completedFuture(new AdminAnswer(subject, state, false));
@@ -104,7 +105,7 @@ public final class AdminCommands {
      * @param format the newest data format that this coordinator reads
      * @param olderCoordinators coordinators that are not known to read this format
      */
-    public CompletableFuture<AdminAnswer> finish(int format, List<String> olderCoordinators) {
+    public CompletableFuture<AdminAnswer> finish(int format, List<String> olderCoordinators, Actor actor) {
         ClusterState state = control.seen().state();
         int now = state.meta().formatVersion();
         if (format <= now) {
@@ -115,7 +116,21 @@ public final class AdminCommands {
                     + String.join(", ", olderCoordinators));
         }
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
+                .thenCompose(done -> recordFinalize(format, actor))
                 .thenApply(done -> new AdminAnswer("cluster", "data format " + format, true));
+    }
+
+    /** Never fails: the cluster is finalized whether or not the journal says by whom. */
+    private CompletableFuture<?> recordFinalize(int format, Actor actor) {
+        ClusterCommand event = new ClusterCommand.RecordEvent(
+                "finalize_ordered", "cluster", "data format " + format + ", " + orderedBy(actor), wallMs.getAsLong());
+        return CompletableFuture.completedFuture(event)
+                .thenCompose(control::commit)
+                .handle((done, failed) -> done);
+    }
+
+    private static String orderedBy(Actor actor) {
+        return "ordered by " + actor.words();
     }
 
     /** What {@link #finish} would do now. */

@@ -2,16 +2,18 @@ package dev.ashlar.coordinator.http;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
-import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
@@ -19,7 +21,10 @@ import jakarta.ws.rs.core.Response;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.smallrye.common.annotation.NonBlocking;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
 
+import dev.ashlar.access.Access;
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.disk.DataDirectory;
@@ -40,12 +45,14 @@ public class AdminResource {
     private final CoordinatorNode node;
     private final LeaderRelay leader;
     private final ObjectMapper json;
+    private final Access access;
 
     @Inject
-    AdminResource(CoordinatorNode node, LeaderRelay leader, ObjectMapper json) {
+    AdminResource(CoordinatorNode node, LeaderRelay leader, ObjectMapper json, Access access) {
         this.node = node;
         this.leader = leader;
         this.json = json;
+        this.access = access;
     }
 
     /**
@@ -53,21 +60,15 @@ public class AdminResource {
      */
     @POST
     @Path("/stores/{name}/drain")
-    public CompletionStage<Response> drain(
-            @PathParam("name") String name,
-            @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
-        return intent(name, Intent.DRAIN, "drain", authorization, forwarded);
+    public CompletionStage<Response> drain(@PathParam("name") String name, @Context HttpServerRequest request) {
+        return intent(name, Intent.DRAIN, "drain", request);
     }
 
     /** The store serves as any other again, after a drain or an unfinished decommission. */
     @POST
     @Path("/stores/{name}/undrain")
-    public CompletionStage<Response> undrain(
-            @PathParam("name") String name,
-            @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
-        return intent(name, Intent.SERVE, "undrain", authorization, forwarded);
+    public CompletionStage<Response> undrain(@PathParam("name") String name, @Context HttpServerRequest request) {
+        return intent(name, Intent.SERVE, "undrain", request);
     }
 
     /**
@@ -76,11 +77,8 @@ public class AdminResource {
      */
     @POST
     @Path("/stores/{name}/decommission")
-    public CompletionStage<Response> decommission(
-            @PathParam("name") String name,
-            @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
-        return intent(name, Intent.DECOMMISSION, "decommission", authorization, forwarded);
+    public CompletionStage<Response> decommission(@PathParam("name") String name, @Context HttpServerRequest request) {
+        return intent(name, Intent.DECOMMISSION, "decommission", request);
     }
 
     /**
@@ -90,74 +88,65 @@ public class AdminResource {
     @POST
     @Path("/shards/{id}/transfer")
     public CompletionStage<Response> transfer(
-            @PathParam("id") String id,
-            byte[] body,
-            @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
+            @PathParam("id") String id, byte[] body, @Context HttpServerRequest request) {
         int shard = (int) Checks.number("the shard", id, 0, 0, Limits.SHARDS_MAX - 1L);
         String to = Checks.name("to", target(body));
         byte[] valid = ("{\"to\":\"" + to + "\"}").getBytes(StandardCharsets.UTF_8);
-        return order("/v1/shards/" + shard + "/transfer", valid, authorization, forwarded, () -> orders().transfer(
-                        shard, to));
+        return order("/v1/shards/" + shard + "/transfer", valid, request, actor -> orders().transfer(shard, to, actor));
     }
 
     /** Ends an upgrade. 409 {@code conflict} while a store or a coordinator runs an older version. */
     @POST
     @Path("/finalize")
-    public CompletionStage<Response> finish(
-            @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
-        return order("/v1/finalize", new byte[0], authorization, forwarded, this::finishHere);
+    public CompletionStage<Response> finish(@Context HttpServerRequest request) {
+        return order("/v1/finalize", new byte[0], request, this::finishHere);
     }
 
     /** What {@code POST} would do, without doing it. Older versions refuse the method. */
     @GET
     @Path("/finalize")
-    public CompletionStage<Response> beforeFinish(
-            @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
+    public CompletionStage<Response> beforeFinish(@Context HttpServerRequest request) {
         int format = DataDirectory.newestFormat();
         return ask(
                 HttpMethod.GET,
                 "/v1/finalize",
                 new byte[0],
-                authorization,
-                forwarded,
-                () -> CompletableFuture.completedFuture(orders().beforeFinish(format, node.membersBelow(format))));
+                request,
+                actor -> CompletableFuture.completedFuture(orders().beforeFinish(format, node.membersBelow(format))));
     }
 
-    private CompletionStage<Response> intent(
-            String name, Intent intent, String verb, String authorization, String forwarded) {
+    private CompletionStage<Response> intent(String name, Intent intent, String verb, HttpServerRequest request) {
         String valid = Checks.name("the store", name);
-        return order("/v1/stores/" + valid + "/" + verb, new byte[0], authorization, forwarded, () -> orders().intent(
-                        valid, intent));
+        return order("/v1/stores/" + valid + "/" + verb, new byte[0], request, actor -> orders().intent(
+                        valid, intent, actor));
     }
 
     private CompletionStage<Response> order(
-            String uri,
-            byte[] body,
-            String authorization,
-            String forwarded,
-            Supplier<CompletableFuture<AdminAnswer>> here) {
-        return ask(HttpMethod.POST, uri, body, authorization, forwarded, here);
+            String uri, byte[] body, HttpServerRequest request, Function<Actor, CompletableFuture<AdminAnswer>> here) {
+        return ask(HttpMethod.POST, uri, body, request, here);
     }
 
     private CompletionStage<Response> ask(
             HttpMethod method,
             String uri,
             byte[] body,
-            String authorization,
-            String forwarded,
-            Supplier<CompletableFuture<AdminAnswer>> here) {
-        LeaderRelay.Request request = new LeaderRelay.Request(
-                method, uri, body, authorization == null ? "" : authorization, forwarded == null ? "" : forwarded);
-        return leader.answer(
-                request, () -> here.get().thenApply(done -> Response.ok(done).build()));
+            HttpServerRequest request,
+            Function<Actor, CompletableFuture<AdminAnswer>> here) {
+        Actor actor = Actor.of(access, request);
+        LeaderRelay.Request relayed = new LeaderRelay.Request(
+                method,
+                uri,
+                body,
+                Objects.requireNonNullElse(request.getHeader(HttpHeaders.AUTHORIZATION), ""),
+                Objects.requireNonNullElse(request.getHeader(LeaderAnswer.FORWARDED), ""),
+                Optional.of(actor));
+        return leader.answer(relayed, () -> here.apply(actor)
+                .thenApply(done -> Response.ok(done).build()));
     }
 
-    private CompletableFuture<AdminAnswer> finishHere() {
+    private CompletableFuture<AdminAnswer> finishHere(Actor actor) {
         int format = DataDirectory.newestFormat();
-        return orders().finish(format, node.membersBelow(format));
+        return orders().finish(format, node.membersBelow(format), actor);
     }
 
     private AdminCommands orders() {

@@ -20,6 +20,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
@@ -65,7 +66,8 @@ public class BackupRoute {
                 .setMethod(HttpMethod.GET)
                 .setHost(address.substring(0, colon))
                 .setPort(Integer.parseInt(address, colon + 1, address.length(), 10))
-                .setURI("/v1/backup");
+                .setURI("/v1/backup")
+                .putHeader(Actor.HEADER, Actor.of(access, request).toHeader());
         // The gate has seen an administrator; the store is shown that a process of the cluster asks.
         access.request(http, options)
                 .compose(asked -> asked.send())

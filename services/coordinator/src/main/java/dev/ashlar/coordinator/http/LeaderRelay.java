@@ -18,6 +18,7 @@ import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
@@ -40,7 +41,13 @@ public class LeaderRelay {
     private static final int RETRY_AFTER_MS = 1_000;
 
     /** What is asked of the leader. {@code authorization} is empty when the client sent none. */
-    record Request(HttpMethod method, String uri, byte[] body, String authorization, String forwarded) {}
+    record Request(
+            HttpMethod method, String uri, byte[] body, String authorization, String forwarded, Optional<Actor> actor) {
+        /** A request that changes nothing, so that the leader need not know its sender. */
+        Request(HttpMethod method, String uri, byte[] body, String authorization, String forwarded) {
+            this(method, uri, body, authorization, forwarded, Optional.empty());
+        }
+    }
 
     private final CoordinatorNode node;
     private final Access access;
@@ -86,6 +93,7 @@ public class LeaderRelay {
         if (!request.authorization().isEmpty()) {
             options.putHeader(HttpHeaders.AUTHORIZATION, request.authorization());
         }
+        request.actor().ifPresent(actor -> options.putHeader(Actor.HEADER, actor.toHeader()));
         if (request.body().length > 0) {
             options.putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
         }

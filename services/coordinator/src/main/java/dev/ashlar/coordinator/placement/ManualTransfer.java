@@ -23,12 +23,13 @@ public final class ManualTransfer {
     private ManualTransfer() {}
 
     /** @param to a voter of the shard */
-    public static List<ClusterCommand> decide(ClusterState state, ShardRecord shard, ReplicaRecord to, long atMs) {
+    public static List<ClusterCommand> decide(
+            ClusterState state, ShardRecord shard, ReplicaRecord to, String reason, long atMs) {
         List<ClusterCommand> commands = new ArrayList<>();
         if (shard.preferredLeader() == to.replica()) {
             return commands;
         }
-        commands.add(prefer(shard, to, "ordered by a person", atMs));
+        commands.add(prefer(shard, to, reason, atMs));
         Optional<StoreId> from = shard.replica(shard.preferredLeader()).map(ReplicaRecord::store);
         if (from.isEmpty()) {
             return commands;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.HeartbeatRequest;
@@ -55,6 +56,7 @@ import static org.awaitility.Awaitility.await;
  * A single coordinator with a real log, database and sockets, and simulated stores. It is stopped and started again.
  */
 class CoordinatorAloneTest {
+    private static final Actor ALICE = new Actor("alice", "", "10.0.0.7");
     private static final Access ACCESS = Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1");
     private static final String DISK = "00ff00ff00ff00ff";
 
@@ -133,31 +135,31 @@ class CoordinatorAloneTest {
                 .untilAsserted(
                         () -> assertThat(beat(incarnation, List.of()).orders()).hasSize(2));
         Placed alone = placed();
-        refused(ErrorCode.CONFLICT, "only 0 stores", () -> orders().intent("store-0", Intent.DECOMMISSION));
+        refused(ErrorCode.CONFLICT, "only 0 stores", () -> orders().intent("store-0", Intent.DECOMMISSION, ALICE));
         register("store-1", "00ff00ff00ff00fe");
         assertThat(placed().shards()).isEqualTo(alone.shards());
         Placed before = placed();
 
-        refused(ErrorCode.NOT_FOUND, "no shard 99", () -> orders().transfer(99, "store-0"));
-        refused(ErrorCode.NOT_FOUND, "no store store-9", () -> orders().transfer(0, "store-9"));
-        refused(ErrorCode.CONFLICT, "store-1 has no voter of shard 0", () -> orders().transfer(0, "store-1"));
+        refused(ErrorCode.NOT_FOUND, "no shard 99", () -> orders().transfer(99, "store-0", ALICE));
+        refused(ErrorCode.NOT_FOUND, "no store store-9", () -> orders().transfer(0, "store-9", ALICE));
+        refused(ErrorCode.CONFLICT, "store-1 has no voter of shard 0", () -> orders().transfer(0, "store-1", ALICE));
         for (Intent intent : Intent.values()) {
-            refused(ErrorCode.NOT_FOUND, "no store store-9", () -> orders().intent("store-9", intent));
+            refused(ErrorCode.NOT_FOUND, "no store store-9", () -> orders().intent("store-9", intent, ALICE));
         }
         assertThat(placed()).isEqualTo(before);
 
-        assertThat(orders().intent("store-0", Intent.DRAIN)
+        assertThat(orders().intent("store-0", Intent.DRAIN, ALICE)
                         .get(30, TimeUnit.SECONDS)
                         .changed())
                 .isTrue();
         Placed drained = placed();
-        assertThat(orders().intent("store-0", Intent.DRAIN)
+        assertThat(orders().intent("store-0", Intent.DRAIN, ALICE)
                         .get(30, TimeUnit.SECONDS)
                         .changed())
                 .as("a second time")
                 .isFalse();
         assertThat(placed()).isEqualTo(drained);
-        refused(ErrorCode.CONFLICT, "and cannot lead now", () -> orders().transfer(0, "store-0"));
+        refused(ErrorCode.CONFLICT, "and cannot lead now", () -> orders().transfer(0, "store-0", ALICE));
     }
 
     @Test

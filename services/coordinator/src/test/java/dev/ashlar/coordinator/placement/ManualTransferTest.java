@@ -48,7 +48,7 @@ class ManualTransferTest {
     private static List<ClusterCommand> decide(ClusterState state, int number, String to) {
         ShardRecord shard = state.shards().get(number);
         ReplicaRecord voter = ManualTransfer.voter(shard, id(to)).orElseThrow();
-        return ManualTransfer.decide(state, shard, voter, 1);
+        return ManualTransfer.decide(state, shard, voter, "ordered by a person", 1);
     }
 
     private static List<String> leaders(ClusterState state) {

@@ -22,12 +22,14 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.http.Connections;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.membership.ClusterMap;
@@ -52,6 +54,7 @@ public class BackupRoute {
     private final ClusterMap map;
     private final Membership membership;
     private final ShardSections sections;
+    private final AuditLog audit;
     private final String version;
     private final Semaphore backups = new Semaphore(Limits.BACKUPS_MAX);
     private final Semaphore asked = new Semaphore(SECTIONS_MAX);
@@ -69,16 +72,21 @@ public class BackupRoute {
             ClusterMap map,
             Membership membership,
             ShardSections sections,
+            AuditLog audit,
             @ConfigProperty(name = "quarkus.application.version", defaultValue = "0") String version) {
         this.vertx = vertx;
         this.map = map;
         this.membership = membership;
         this.sections = sections;
+        this.audit = audit;
         this.version = version;
     }
 
     void register(@Observes Router router) {
-        router.route("/v1/backup").handler(routing -> checked(routing, backups, this::backup));
+        router.route("/v1/backup").handler(routing -> {
+            Actor actor = audit.actor(routing.request());
+            checked(routing, backups, out -> backup(out, actor));
+        });
         router.route("/internal/v1/shards/:shard/backup").handler(routing -> {
             String shard = routing.pathParam("shard");
             checked(routing, asked, out -> section(shard, out));
@@ -168,7 +176,7 @@ public class BackupRoute {
         }
     }
 
-    private void backup(ResponseStream out) throws IOException {
+    private void backup(ResponseStream out, Actor actor) throws IOException {
         BackupHeader header =
                 new BackupHeader(map.state().clusterId(), System.currentTimeMillis(), version, map.shards());
         BackupWriter backup = new BackupWriter(out, header);
@@ -177,9 +185,11 @@ public class BackupRoute {
             sections.write(shard, backup);
         }
         long items = backup.finish().stream().mapToLong(ShardSummary::items).sum();
-        LOG.infof(
-                "a backup of %d shards and %d keys was sent in %d ms",
-                header.shards(), items, (System.nanoTime() - startNanos) / 1_000_000);
+        audit.event(
+                "backup_sent",
+                actor,
+                "a backup of " + header.shards() + " shards and " + items + " keys was sent in "
+                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
     }
 
     private void section(String text, ResponseStream out) throws IOException {

@@ -165,6 +165,10 @@ public interface StoreConfig {
     /** File with the token that the processes of the cluster show to each other; read again when it changes. */
     Optional<String> authPeerTokenFile();
 
+    /** Whether the log has a line for each request of a client, on both ports. */
+    @WithDefault("false")
+    boolean accessLog();
+
     /** Origins whose web pages may use the API, such as {@code https://app.example.com}, separated by commas. */
     Optional<List<String>> corsOrigins();
 

@@ -14,11 +14,13 @@ import jakarta.inject.Singleton;
 import io.vertx.core.Vertx;
 import org.jboss.logging.Logger;
 
+import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 
 /**
@@ -35,16 +37,24 @@ class DeclaredKeyspaces {
     private final LeaderWork work;
     private final LeaderCalls leader;
     private final EtcdBackends backends;
+    private final Membership membership;
     /** What was logged for each file, so that it is logged once. */
     private final Map<String, String> complaints = new ConcurrentHashMap<>();
 
     @Inject
-    DeclaredKeyspaces(Vertx vertx, StoreConfig config, LeaderWork work, LeaderCalls leader, EtcdBackends backends) {
+    DeclaredKeyspaces(
+            Vertx vertx,
+            StoreConfig config,
+            LeaderWork work,
+            LeaderCalls leader,
+            EtcdBackends backends,
+            Membership membership) {
         this.vertx = vertx;
         this.directory = config.keyspacesDir();
         this.work = work;
         this.leader = leader;
         this.backends = backends;
+        this.membership = membership;
     }
 
     void start() {
@@ -90,7 +100,11 @@ class DeclaredKeyspaces {
                         .setRequestsPerS(limits.get().requestsPerS())
                         .build();
                 leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
-                        .onSuccess(created -> LOG.infof("keyspace %s is there, as declared", name))
+                        .onSuccess(created -> {
+                            LOG.infof("keyspace %s is there, as declared", name);
+                            membership.report(
+                                    new StoreEvent("keyspace_set", "as declared: " + KeyspaceAudit.words(creation)));
+                        })
                         .onFailure(refused -> complain(
                                 name, "the declared keyspace " + name + " is not there: " + refused.getMessage()));
             }

@@ -12,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.audit.LogLine;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -34,13 +35,16 @@ class KeyspacesRoute {
     private final EtcdBackends backends;
     private final AccessRoute access;
     private final RouteSupport calls;
+    private final KeyspaceAudit audit;
 
     @Inject
-    KeyspacesRoute(LeaderCalls leader, EtcdBackends backends, AccessRoute access, RouteSupport calls) {
+    KeyspacesRoute(
+            LeaderCalls leader, EtcdBackends backends, AccessRoute access, RouteSupport calls, KeyspaceAudit audit) {
         this.access = access;
         this.leader = leader;
         this.backends = backends;
         this.calls = calls;
+        this.audit = audit;
     }
 
     void register(@Observes Router router) {
@@ -76,8 +80,13 @@ class KeyspacesRoute {
                     KeyspaceDeletion.newBuilder().setName(name).build();
             answer(
                     request,
-                    leader.apply(
-                            KeyspaceCommand.newBuilder().setDeletion(deletion).build()),
+                    audit.event(
+                            "keyspace_deleted",
+                            audit.actor(request),
+                            "delete keyspace " + LogLine.escape(name),
+                            leader.apply(KeyspaceCommand.newBuilder()
+                                    .setDeletion(deletion)
+                                    .build())),
                     deleted -> request.response().setStatusCode(204).end());
             return;
         }
@@ -92,7 +101,13 @@ class KeyspacesRoute {
                 .build();
         answer(
                 request,
-                leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build()),
+                audit.event(
+                        "keyspace_set",
+                        audit.actor(request),
+                        KeyspaceAudit.words(creation),
+                        leader.apply(KeyspaceCommand.newBuilder()
+                                .setCreation(creation)
+                                .build())),
                 created -> calls.json(
                         request,
                         200,

@@ -9,9 +9,12 @@ import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.audit.LogLine;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
@@ -35,13 +38,15 @@ class RestoreRoute {
     private final EtcdBackends backends;
     private final LeaderCalls leader;
     private final RouteSupport calls;
+    private final KeyspaceAudit audit;
 
     @Inject
-    RestoreRoute(Bodies bodies, EtcdBackends backends, LeaderCalls leader, RouteSupport calls) {
+    RestoreRoute(Bodies bodies, EtcdBackends backends, LeaderCalls leader, RouteSupport calls, KeyspaceAudit audit) {
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
         this.calls = calls;
+        this.audit = audit;
     }
 
     void register(@Observes Router router) {
@@ -58,6 +63,7 @@ class RestoreRoute {
                     "parameter 'backup' must tell the backup from others, in 1 to " + BACKUP_CHARS_MAX + " characters");
         }
         backends.checkName(keyspace);
+        Actor actor = audit.actor(request);
         bodies.read(
                 request,
                 EtcdRoute.BYTES_MAX,
@@ -65,16 +71,28 @@ class RestoreRoute {
                     Restoration part = rows(body, backup).toBuilder()
                             .setOnlyCheck(onlyCheck)
                             .build();
-                    backends.number(keyspace)
-                            .compose(number -> leader.apply(KeyspaceCommand.newBuilder()
-                                    .setKeyspace(number)
-                                    .setRestoration(part)
-                                    .build()))
+                    restore(keyspace, part, actor)
                             .onSuccess(done ->
                                     request.response().setStatusCode(204).end())
                             .onFailure(failed -> calls.fail(request, Problems.of(failed)));
                 }),
                 refused -> calls.fail(request, refused));
+    }
+
+    private Future<?> restore(String keyspace, Restoration part, Actor actor) {
+        Future<?> applied = backends.number(keyspace)
+                .compose(number -> leader.apply(KeyspaceCommand.newBuilder()
+                        .setKeyspace(number)
+                        .setRestoration(part)
+                        .build()));
+        boolean isLast = part.getRowsCount() > 0 && part.getRowsList().getLast().hasRevision();
+        return isLast && !part.getOnlyCheck()
+                ? audit.event(
+                        "keyspace_restored",
+                        actor,
+                        "restore keyspace " + keyspace + " from backup " + LogLine.escape(part.getBackup()),
+                        applied)
+                : applied;
     }
 
     private static Restoration rows(byte[] body, String backup) {

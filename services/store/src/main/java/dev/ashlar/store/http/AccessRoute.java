@@ -74,7 +74,9 @@ public class AccessRoute {
         this.metrics = metrics;
     }
 
-    void register(@Observes Router router) {
+    void register(@Observes Router router, RequestRecorder recorder) {
+        // Routes of the same order run in the order of their registration.
+        router.route().order(AccessFilter.ORDER).handler(recorder::handle);
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);

@@ -49,7 +49,6 @@ public class KvRoute {
     private final ClusterMap map;
     private final Reads reads;
     private final Writes writes;
-    private final RequestMetrics metrics;
     private final BodyReader bodies;
     private final Feed feed;
     private final ConnectionDrain connectionDrain;
@@ -62,7 +61,6 @@ public class KvRoute {
             ClusterMap map,
             Reads reads,
             Writes writes,
-            RequestMetrics metrics,
             Bodies bodies,
             Feed feed,
             ConnectionDrain connectionDrain,
@@ -75,7 +73,6 @@ public class KvRoute {
         this.map = map;
         this.reads = reads;
         this.writes = writes;
-        this.metrics = metrics;
         this.bodies = bodies.values();
         this.feed = feed;
     }
@@ -90,9 +87,6 @@ public class KvRoute {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
         String path = request.path();
-        if (path != null) {
-            metrics.follow(routing, path);
-        }
         if (path == null || !path.startsWith(PREFIX)) {
             routing.next();
             return;

@@ -82,7 +82,11 @@ class PlainRequests implements Shortcut.Taker {
         this.valueBytesMax = config.valueBytesMax();
     }
 
-    void register(@Observes Router router, @ConfigProperty(name = "quarkus.http.port") int port) {
+    void register(@Observes Router router, @ConfigProperty(name = "quarkus.http.port") int port, StoreConfig config) {
+        if (config.accessLog()) {
+            // The access log is written by a route.
+            return;
+        }
         ConnectionGuard.beforeFirstRead((first, requestRead) -> {
             if (first.channel().localAddress() instanceof InetSocketAddress local && local.getPort() == port) {
                 Shortcut.add(first, this, requestRead);

@@ -1,29 +1,28 @@
 package dev.ashlar.store.http;
 
 import java.time.Duration;
-import java.util.EnumMap;
-import java.util.Map;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.LongStream;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.ext.web.RoutingContext;
-
-import dev.ashlar.access.filter.AccessFilter;
 
 /**
- * Requests by kind and outcome, and how long they took until their answer began. Each counts once, at the store that
- * the client asked; what the access filter or the admission refuses has counters of its own. All meters are made at the start;
- * recording takes no lock.
+ * The counter and the latency histogram of requests of both APIs, by API, method and outcome. Each request counts once, at the
+ * store that the client called. Recording takes no lock, and allocates only for the first request of a series. Thread-safe.
  */
 @Singleton
 public class RequestMetrics {
-    /** Kinds of request. */
-    enum Kind {
+    /** What a method does, in the same words for both APIs. The methods of the HTTP API have these names. */
+    public enum Kind {
         GET,
         PUT,
         DELETE,
@@ -50,10 +49,15 @@ public class RequestMetrics {
                 default -> path.startsWith("/v1/locks") ? LOCK : OTHER;
             };
         }
+
+        /** Whether requests are for keys and wait for no other client, so that their latency is that of the store. */
+        public boolean isShort() {
+            return this != LOCK && this != WATCH && this != OTHER;
+        }
     }
 
     /** Outcomes, by what a client does next. */
-    enum Outcome {
+    public enum Outcome {
         OK,
         NOT_FOUND,
         PRECONDITION,
@@ -61,9 +65,11 @@ public class RequestMetrics {
         THROTTLED,
         UNAVAILABLE,
         UNKNOWN,
-        ERROR;
+        ERROR,
+        CANCELED;
 
-        static Outcome of(int status) {
+        /** The outcome of an HTTP status. */
+        public static Outcome of(int status) {
             return switch (status) {
                 case 404 -> NOT_FOUND;
                 case 412 -> PRECONDITION;
@@ -73,77 +79,108 @@ public class RequestMetrics {
                 default -> status < 400 ? OK : status < 500 ? REFUSED : ERROR;
             };
         }
+
+        /** Whether the cluster has failed, not the client. The alert {@code AshlarRequestsFail} counts the same. */
+        public boolean isFailure() {
+            return this == UNAVAILABLE || this == UNKNOWN || this == ERROR;
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    private static final Duration[] BUCKETS = {
-        Duration.ofMillis(1),
-        Duration.ofMillis(2),
-        Duration.ofMillis(5),
-        Duration.ofMillis(10),
-        Duration.ofMillis(25),
-        Duration.ofMillis(50),
-        Duration.ofMillis(100),
-        Duration.ofMillis(250),
-        Duration.ofMillis(500),
-        Duration.ofSeconds(1),
-        Duration.ofSeconds(5),
-        Duration.ofSeconds(10)
-    };
+    private static final int OUTCOMES = Outcome.values().length;
+    private static final Duration[] BUCKETS = LongStream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 5_000, 10_000)
+            .mapToObj(Duration::ofMillis)
+            .toArray(Duration[]::new);
 
-    private final Map<Kind, Map<Outcome, Counter>> requests = new EnumMap<>(Kind.class);
-    private final Map<Kind, Timer> latencies = new EnumMap<>(Kind.class);
+    private final MeterRegistry registry;
     private final RecentLoad recent;
+    private final MethodMeters[] http;
 
     @Inject
-    RequestMetrics(MeterRegistry registry, RecentLoad recent) {
+    public RequestMetrics(MeterRegistry registry, RecentLoad recent) {
+        this.registry = registry;
         this.recent = recent;
-        for (Kind kind : Kind.values()) {
-            Map<Outcome, Counter> counters = new EnumMap<>(Outcome.class);
-            for (Outcome outcome : Outcome.values()) {
-                counters.put(
-                        outcome,
-                        Counter.builder("ashlar_requests")
-                                .description("Requests answered, by kind and outcome")
-                                .tag("kind", kind.name().toLowerCase(java.util.Locale.ROOT))
-                                .tag("outcome", outcome.name().toLowerCase(java.util.Locale.ROOT))
-                                .register(registry));
-            }
-            requests.put(kind, counters);
-            latencies.put(
-                    kind,
-                    Timer.builder("ashlar_request_latency")
-                            .description("From the request line to the beginning of the answer")
-                            .tag("kind", kind.name().toLowerCase(java.util.Locale.ROOT))
-                            .serviceLevelObjectives(BUCKETS)
-                            .register(registry));
-        }
+        this.http = Arrays.stream(Kind.values())
+                .map(kind ->
+                        of("http", kind.name().toLowerCase(Locale.ROOT), kind).startAtZero())
+                .toArray(MethodMeters[]::new);
     }
 
-    /** Counts a request when its answer begins, unless another store sent it and counts it. On its event loop. */
-    void follow(RoutingContext routing, String path) {
-        HttpServerRequest request = routing.request();
-        if (path.startsWith("/internal/")
-                || (request.headers().contains(Headers.FORWARDED) && AccessFilter.isPeer(request))) {
-            return;
-        }
-        long startNanos = System.nanoTime();
-        Kind kind = Kind.of(request.method(), path);
-        // Whoever waits for a change or a lock is not answered slowly.
-        boolean waits =
-                kind == Kind.LOCK || (request.query() != null && request.query().contains("wait="));
-        routing.addHeadersEndHandler(head -> answered(
-                kind,
-                request.response().getStatusCode(),
-                System.nanoTime() - startNanos,
-                kind != Kind.OTHER && kind != Kind.WATCH && !waits));
+    /** The meters of a method. The caller keeps them. */
+    public MethodMeters of(String api, String method, Kind kind) {
+        return new MethodMeters(
+                Tags.of("api", api, "method", method, "kind", kind.name().toLowerCase(Locale.ROOT)), kind);
     }
 
-    /** @param isShort whether the request is meant to end soon, so that its time tells how the store is */
+    /**
+     * Records a request of the HTTP API when its response begins.
+     *
+     * @param isShort whether the request is meant to end soon, so that it counts for the load that the dashboard shows
+     */
     void answered(Kind kind, int status, long nanos, boolean isShort) {
-        if (isShort) {
-            recent.add(kind == Kind.GET || kind == Kind.SCAN, status >= 500, nanos);
+        http[kind.ordinal()].record(Outcome.of(status), nanos, isShort);
+    }
+
+    /** The meters of one method of one API. Most outcomes never occur, so a series appears with its first request. */
+    public final class MethodMeters {
+        private final Tags tags;
+        private final boolean reads;
+        private final AtomicReferenceArray<Counter> counters = new AtomicReferenceArray<>(OUTCOMES);
+        private final AtomicReferenceArray<Timer> timers = new AtomicReferenceArray<>(OUTCOMES);
+
+        private MethodMeters(Tags tags, Kind kind) {
+            this.tags = tags;
+            this.reads = kind == Kind.GET || kind == Kind.SCAN;
         }
-        requests.get(kind).get(Outcome.of(status)).increment();
-        latencies.get(kind).record(nanos, java.util.concurrent.TimeUnit.NANOSECONDS);
+
+        /** Creates the counters now: Prometheus computes no rate from the first sample of a series. */
+        public MethodMeters startAtZero() {
+            Arrays.stream(Outcome.values()).forEach(this::counter);
+            timer(Outcome.OK);
+            return this;
+        }
+
+        /** Records a request and its latency. */
+        public void record(Outcome outcome, long nanos, boolean isShort) {
+            count(outcome);
+            timer(outcome).record(nanos, TimeUnit.NANOSECONDS);
+            if (isShort) {
+                recent.add(reads, outcome.isFailure(), nanos);
+            }
+        }
+
+        /** Records a stream, whose duration is no latency. */
+        public void count(Outcome outcome) {
+            counter(outcome).increment();
+        }
+
+        private Counter counter(Outcome outcome) {
+            Counter counter = counters.get(outcome.ordinal());
+            if (counter == null) {
+                // The registry gives racing threads the same meter.
+                counter = Counter.builder("ashlar_requests")
+                        .description("Requests of clients of both APIs")
+                        .tags(tags.and("outcome", outcome.label()))
+                        .register(registry);
+                counters.set(outcome.ordinal(), counter);
+            }
+            return counter;
+        }
+
+        private Timer timer(Outcome outcome) {
+            Timer timer = timers.get(outcome.ordinal());
+            if (timer == null) {
+                timer = Timer.builder("ashlar_request_latency")
+                        .description("Time from the arrival of a request to the beginning of its response")
+                        .tags(tags.and("outcome", outcome.label()))
+                        .serviceLevelObjectives(BUCKETS)
+                        .register(registry);
+                timers.set(outcome.ordinal(), timer);
+            }
+            return timer;
+        }
     }
 }

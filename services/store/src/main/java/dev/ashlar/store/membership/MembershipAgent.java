@@ -4,13 +4,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
 import org.jboss.logging.Logger;
 
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.OrderResult;
@@ -80,7 +77,7 @@ final class MembershipAgent implements AutoCloseable {
     private final long aloneAfterMs;
     private final Owner owner;
     private final Thread thread;
-    private final Queue<StoreEvent> notices = new ConcurrentLinkedQueue<>();
+    private final PendingEvents notices = new PendingEvents();
     private volatile Registration registration = Registration.NONE;
     private volatile boolean closed;
     /** Number of the view of the cluster that the map came with. A new leading coordinator starts a new numbering. */
@@ -117,9 +114,7 @@ final class MembershipAgent implements AutoCloseable {
 
     /** Queues an event for the next heartbeat, or drops it when too many are waiting. */
     void report(StoreEvent event) {
-        if (notices.size() < Limits.NOTICES_MAX) {
-            notices.add(event);
-        }
+        notices.add(event);
     }
 
     /** Stops the heartbeats and accepts no more orders. */
@@ -305,7 +300,7 @@ final class MembershipAgent implements AutoCloseable {
             throws CoordinatorClient.UnreachableException, InterruptedException, IOException {
         List<OrderResult> results = orders.results();
         StoreStats stats = owner.stats();
-        List<StoreEvent> reported = notices.stream().limit(Limits.NOTICES_MAX).toList();
+        List<StoreEvent> reported = notices.next();
         HeartbeatRequest request = new HeartbeatRequest(
                 identity.name(),
                 identity.diskId(),
@@ -336,7 +331,7 @@ final class MembershipAgent implements AutoCloseable {
         }
         registration = new Registration(true, false, false, incarnation, coordinators.last(), "");
         orders.reported(results);
-        notices.removeAll(reported);
+        notices.sent(reported);
         map.update(response);
         view = response.view();
         orders.take(response.orders());

@@ -10,9 +10,13 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.membership.ClusterMap;
@@ -36,12 +40,14 @@ public class RangeDeletion {
     private final ClusterMap map;
     private final ShardClient commands;
     private final RouteSupport calls;
+    private final AuditLog audit;
 
     @Inject
-    RangeDeletion(ClusterMap map, ShardClient commands, RouteSupport calls) {
+    RangeDeletion(ClusterMap map, ShardClient commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
         this.commands = commands;
         this.calls = calls;
+        this.audit = audit;
     }
 
     void register(@Observes Router router) {
@@ -66,24 +72,33 @@ public class RangeDeletion {
                 throw new ApiException(ErrorCode.INVALID_ARGUMENT, header + " is not for the deletion of a range");
             }
         }
-        new RangeParts(commands::submit, new Reply(request))
+        new RangeParts(commands::submit, new Reply(request, KeySpan.prefix(prefix)))
                 .delete(prefix, calls.shards(map), RouteSupport.idempotencyKey(request));
     }
 
     private final class Reply implements RangeParts.Answer {
         private final HttpServerRequest request;
+        private final KeySpan range;
+        private final Actor actor;
 
-        Reply(HttpServerRequest request) {
+        Reply(HttpServerRequest request, KeySpan range) {
             this.request = request;
+            this.range = range;
+            this.actor = audit.actor(request);
         }
 
         @Override
         public void deleted(long keys, boolean atomic) {
+            audit.rangeDeleted(actor, Keyspaces.DEFAULT_NAME, range, keys);
             calls.json(request, 200, "{\"deleted\":" + keys + ",\"atomic\":" + atomic + "}\n");
         }
 
         @Override
         public void failed(int shard, ApiException problem) {
+            // A range that is deleted in part has one of these codes; with any other, nothing was changed.
+            if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
+                audit.rangePerhapsDeleted(actor, Keyspaces.DEFAULT_NAME, range);
+            }
             calls.fail(request, shard, problem);
         }
     }

@@ -8,10 +8,12 @@ import jakarta.inject.Singleton;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.membership.ClusterMap;
@@ -27,13 +29,15 @@ public class RevisionRoute {
     private final Replicas replicas;
     private final ShardClient commands;
     private final RouteSupport calls;
+    private final AuditLog audit;
 
     @Inject
-    RevisionRoute(ClusterMap map, Replicas replicas, ShardClient commands, RouteSupport calls) {
+    RevisionRoute(ClusterMap map, Replicas replicas, ShardClient commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
         this.replicas = replicas;
         this.commands = commands;
         this.calls = calls;
+        this.audit = audit;
     }
 
     void register(@Observes Router router) {
@@ -48,6 +52,7 @@ public class RevisionRoute {
                     ErrorCode.CONFLICT,
                     "revisions can be raised when the cluster is finalized: `ashlar finalize`. Nothing was changed");
         }
+        Actor actor = audit.actor(request);
         commands.submitToAll(
                 calls.shards(map),
                 CommandCall.of(raise),
@@ -55,6 +60,7 @@ public class RevisionRoute {
                     outcomes.forEach(outcome -> {
                         var unused = Outcome.result(outcome);
                     });
+                    audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
                     calls.json(request, 200, "{\"above\":" + raise.revision() + "}\n");
                 }));
     }

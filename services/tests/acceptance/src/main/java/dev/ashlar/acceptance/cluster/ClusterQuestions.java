@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -58,11 +59,13 @@ final class ClusterQuestions {
     }
 
     /** The value of a metric, whose name is given with its labels; 0 when the process does not answer. */
-    long metric(ServerProcess process, String name) {
+    long metric(ServerProcess process, String selector) {
+        // As in PromQL, a selector matches the series that have more labels, too.
+        List<String> parts = List.of(selector.split("[{,}]"));
         return get("http://127.0.0.1:" + process.ports().management() + "/q/metrics").stream()
                 .flatMap(page -> new String(page, StandardCharsets.UTF_8).lines())
-                .filter(line -> line.startsWith(name + " "))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .filter(line -> List.of(line.split("[{,} ]")).containsAll(parts) && !line.startsWith("#"))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
     }
 

@@ -1,0 +1,74 @@
+package dev.ashlar.access.audit;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.Optional;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.SocketAddress;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.access.token.Token;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The sender of a request, as events and logs name it. Has no secret.
+ *
+ * @param token name of the cluster's token; empty when the request has no valid one, or the cluster has no tokens
+ * @param user name of the user who is logged in to etcd's API; empty when there is none
+ * @param address address of the client
+ */
+public record Actor(String token, String user, String address) {
+    /** Names the client in a request that a coordinator relays with its own token. Trusted only from a peer. */
+    public static final String HEADER = "Ashlar-Actor";
+
+    private static final String SCHEME = "Bearer ";
+
+    /** The sender of a request to the HTTP API. Hashes the token, so it is not for every request of a fast path. */
+    public static Actor of(Access access, HttpServerRequest request) {
+        String header = Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION))
+                .filter(value -> value.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
+                .orElse(SCHEME);
+        Optional<Token> token = access.tokenOf(header.substring(SCHEME.length()).strip());
+        return Optional.ofNullable(request.getHeader(HEADER))
+                .filter(relayed -> token.filter(Token::isPeer).isPresent())
+                .flatMap(Actor::parse)
+                .orElseGet(() -> new Actor(
+                        token.filter(valid -> access.isOn()).map(Token::name).orElse(""),
+                        "",
+                        Optional.ofNullable(request.connection().remoteAddress())
+                                .map(SocketAddress::hostAddress)
+                                .orElse("")));
+    }
+
+    /** The value of {@link #HEADER}. */
+    public String toHeader() {
+        return URLEncoder.encode(token, UTF_8) + "@" + URLEncoder.encode(address, UTF_8);
+    }
+
+    private static Optional<Actor> parse(String header) {
+        String[] parts = header.split("@", -1);
+        try {
+            return parts.length == 2
+                    ? Optional.of(new Actor(URLDecoder.decode(parts[0], UTF_8), "", URLDecoder.decode(parts[1], UTF_8)))
+                    : Optional.empty();
+        } catch (IllegalArgumentException badEscape) {
+            return Optional.empty();
+        }
+    }
+
+    /** Adds the fields {@code token}, {@code user} and {@code client} to a line. */
+    public LogLine addTo(LogLine line) {
+        return line.add("token", token).add("user", user).add("client", address);
+    }
+
+    /** The sender within a sentence, such as "token alice at 10.0.0.7". */
+    public String words() {
+        String name = token.isEmpty()
+                ? user.isEmpty() ? "an anonymous client" : "user " + LogLine.escape(user)
+                : "token " + LogLine.escape(token);
+        return name + " at " + LogLine.escape(address);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.ashlar.access.audit;
+
+import java.util.HexFormat;
+
+/**
+ * Builder of a log line in logfmt: {@code name=value} pairs. A value cannot end the line, start another field, or control a
+ * terminal: anything but a plain word is quoted, with escapes as in JSON for all characters outside of printable ASCII.
+ */
+public final class LogLine {
+    /** A longer value is cut, and ends with three dots. */
+    static final int VALUE_CHARS_MAX = 256;
+
+    private final StringBuilder line = new StringBuilder(256);
+
+    /** Adds a field, unless its value is empty. */
+    public LogLine add(String name, String value) {
+        if (!value.isEmpty()) {
+            line.append(line.isEmpty() ? "" : " ").append(name).append('=').append(escape(value));
+        }
+        return this;
+    }
+
+    public LogLine add(String name, long value) {
+        return add(name, Long.toString(value));
+    }
+
+    /** A value in the form that it has in a line, for use within a sentence. */
+    public static String escape(String value) {
+        String cut = value.length() > VALUE_CHARS_MAX ? value.substring(0, VALUE_CHARS_MAX) + "..." : value;
+        if (!cut.isEmpty() && cut.chars().allMatch(c -> c > ' ' && c <= '~' && c != '"' && c != '\\' && c != '=')) {
+            return cut;
+        }
+        StringBuilder quoted = new StringBuilder("\"");
+        for (int i = 0; i < cut.length(); i++) {
+            char c = cut.charAt(i);
+            if (c == '"' || c == '\\') {
+                quoted.append('\\').append(c);
+            } else if (c < ' ' || c > '~') {
+                quoted.append("\\u").append(HexFormat.of().toHexDigits(c));
+            } else {
+                quoted.append(c);
+            }
+        }
+        return quoted.append('"').toString();
+    }
+
+    @Override
+    public String toString() {
+        return line.toString();
+    }
+}

@@ -1,0 +1,113 @@
+package dev.ashlar.store.audit;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.http.HttpServerRequest;
+import org.jboss.logging.Logger;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.common.cluster.StoreEvent;
+import dev.ashlar.store.membership.Membership;
+
+/**
+ * Audit trail of the store that the client called. An administrative call becomes a log line and an event, which the next
+ * heartbeat takes to the coordinators' journal. A range deletion becomes a log line. The log is the complete record: events
+ * wait in memory while no coordinator responds. Thread-safe.
+ */
+@Singleton
+public class AuditLog {
+    /** Events an hour for calls that the owner of any keyspace can make, so that they cannot flush the journal. */
+    static final int TENANT_EVENTS_MAX = 100;
+
+    private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
+    private static final Logger LOG = Logger.getLogger(AuditLog.class);
+
+    private final Access access;
+    private final Consumer<StoreEvent> journal;
+    private final Consumer<String> log;
+    private final LongSupplier nanoTime;
+    private long hourBeganNanos;
+    private long tenantEvents;
+
+    @Inject
+    AuditLog(Access access, Membership membership) {
+        this(access, membership::report, LOG::info, System::nanoTime);
+    }
+
+    /** An audit trail that goes to the given journal and log. */
+    public AuditLog(Access access, Consumer<StoreEvent> journal, Consumer<String> log, LongSupplier nanoTime) {
+        this.access = access;
+        this.journal = journal;
+        this.log = log;
+        this.nanoTime = nanoTime;
+        this.hourBeganNanos = nanoTime.getAsLong();
+    }
+
+    /** The sender of a request. To be called when the request arrives: its token may be revoked later. */
+    public Actor actor(HttpServerRequest request) {
+        return Actor.of(access, request);
+    }
+
+    /**
+     * Records an administrative call.
+     *
+     * @param what what was done, with users' text {@linkplain LogLine#escape escaped}
+     */
+    public void event(String kind, Actor actor, String what) {
+        log.accept(line(kind, actor).add("detail", what).toString());
+        journal.accept(new StoreEvent(kind, "by " + actor.words() + ": " + what));
+    }
+
+    /**
+     * Records a call that the owner of any keyspace can make.
+     *
+     * @param keys the keys concerned, for the log alone: every token may read the events
+     */
+    public void tenantEvent(String kind, Actor actor, String what, KeySpan keys) {
+        log.accept(keys.addTo(line(kind, actor).add("detail", what)).toString());
+        long number = countTenantEvent();
+        if (number <= TENANT_EVENTS_MAX) {
+            journal.accept(new StoreEvent(kind, "by " + actor.words() + ": " + what));
+        } else if (number == TENANT_EVENTS_MAX + 1) {
+            journal.accept(new StoreEvent(
+                    "events_skipped",
+                    "more than " + TENANT_EVENTS_MAX + " events " + kind
+                            + " in an hour; the rest of this hour's are only in the log of this store"));
+        }
+    }
+
+    private synchronized long countTenantEvent() {
+        long now = nanoTime.getAsLong();
+        if (now - hourBeganNanos >= HOUR_NANOS) {
+            hourBeganNanos = now;
+            tenantEvents = 0;
+        }
+        return ++tenantEvents;
+    }
+
+    /** Records a range deletion that has succeeded, unless the range had no keys. */
+    public void rangeDeleted(Actor actor, String keyspace, KeySpan keys, long deleted) {
+        if (deleted > 0) {
+            log.accept(deletion(actor, keyspace, keys).add("deleted", deleted).toString());
+        }
+    }
+
+    /** Records a range deletion whose outcome is unknown. */
+    public void rangePerhapsDeleted(Actor actor, String keyspace, KeySpan keys) {
+        log.accept(deletion(actor, keyspace, keys).add("deleted", "unknown").toString());
+    }
+
+    private static LogLine deletion(Actor actor, String keyspace, KeySpan keys) {
+        return keys.addTo(line("range_deleted", actor).add("keyspace", keyspace));
+    }
+
+    private static LogLine line(String kind, Actor actor) {
+        return actor.addTo(new LogLine().add("audit", kind));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.ashlar.store.http;
+
+import java.util.Objects;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.ext.web.RoutingContext;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.audit.AccessLog;
+import dev.ashlar.store.audit.KeySpan;
+import dev.ashlar.store.http.RequestMetrics.Kind;
+import dev.ashlar.store.http.RequestMetrics.Outcome;
+
+/**
+ * The first route of the HTTP API: records each request in the metrics and the access log when its response begins. It runs
+ * before the access filter and the admission, so it records their refusals too. A request that another store has forwarded
+ * is recorded there. On event loops.
+ */
+@Singleton
+class RequestRecorder {
+    private final RequestMetrics metrics;
+    private final AccessLog accessLog;
+    private final Access access;
+
+    @Inject
+    RequestRecorder(RequestMetrics metrics, AccessLog accessLog, Access access) {
+        this.metrics = metrics;
+        this.accessLog = accessLog;
+        this.access = access;
+    }
+
+    void handle(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        String path = Objects.requireNonNullElse(request.path(), "");
+        long startNanos = System.nanoTime();
+        Kind kind = Kind.of(request.method(), path);
+        boolean isShort =
+                kind.isShort() && (request.query() == null || !request.query().contains("wait="));
+        routing.addHeadersEndHandler(head -> {
+            if (!isFromPeer(request, path)) {
+                metrics.answered(kind, request.response().getStatusCode(), System.nanoTime() - startNanos, isShort);
+            }
+        });
+        if (accessLog.isOn()) {
+            log(routing, path, startNanos);
+        }
+        routing.next();
+    }
+
+    /** Valid only once the access filter has seen the request. A refused request is always a client's. */
+    private static boolean isFromPeer(HttpServerRequest request, String path) {
+        int status = request.response().getStatusCode();
+        return (path.startsWith("/internal/") || request.headers().contains(Headers.FORWARDED))
+                && status != 401
+                && status != 403
+                && AccessFilter.isPeer(request);
+    }
+
+    /** Also logs a request whose client disconnects before the response: a write may have been applied all the same. */
+    private void log(RoutingContext routing, String path, long startNanos) {
+        HttpServerRequest request = routing.request();
+        AccessLog.Request logged = new AccessLog.Request(
+                "http",
+                request.method().name(),
+                path,
+                Keyspaces.DEFAULT_NAME,
+                prefix(request),
+                Actor.of(access, request),
+                name -> Objects.requireNonNullElse(request.getHeader(name), ""));
+        ChannelFuture closed = ((ConnectionBase) request.connection()).channel().closeFuture();
+        ChannelFutureListener canceled = gone -> {
+            if (!isFromPeer(request, path)) {
+                accessLog.write(logged, "", Outcome.CANCELED.label(), System.nanoTime() - startNanos);
+            }
+        };
+        closed.addListener(canceled);
+        routing.addHeadersEndHandler(head -> {
+            closed.removeListener(canceled);
+            if (!closed.isDone() && !isFromPeer(request, path)) {
+                int status = request.response().getStatusCode();
+                accessLog.write(
+                        logged, Integer.toString(status), Outcome.of(status).label(), System.nanoTime() - startNanos);
+            }
+        });
+    }
+
+    /** The only parameter that is logged: an unknown one might hold a secret. */
+    private static KeySpan prefix(HttpServerRequest request) {
+        try {
+            String prefix = QueryString.find(request.query(), "prefix");
+            return prefix.isEmpty() ? KeySpan.NONE : KeySpan.prefix(prefix);
+        } catch (ApiException undecodable) {
+            return KeySpan.NONE;
+        }
+    }
+}

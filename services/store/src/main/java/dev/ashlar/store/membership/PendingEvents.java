@@ -1,0 +1,35 @@
+package dev.ashlar.store.membership;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.cluster.StoreEvent;
+
+/** Queue of events that wait for a heartbeat to take them to the coordinators. Any thread adds; one thread sends. */
+final class PendingEvents {
+    /** Further events are dropped. Heartbeats take this many in about a minute. */
+    static final int EVENTS_MAX = 1_000;
+
+    private final Queue<StoreEvent> queue = new ArrayDeque<>();
+
+    synchronized void add(StoreEvent event) {
+        if (queue.size() < EVENTS_MAX) {
+            String reason = event.reason();
+            // The journal keeps no more, and a heartbeat must stay within the coordinators' limit for a body.
+            queue.add(new StoreEvent(
+                    event.kind(), reason.substring(0, Math.min(reason.length(), Limits.EVENT_REASON_CHARS_MAX))));
+        }
+    }
+
+    /** The oldest events, as many as coordinators accept in one heartbeat. They stay queued until {@link #sent}. */
+    synchronized List<StoreEvent> next() {
+        return queue.stream().limit(Limits.NOTICES_MAX).toList();
+    }
+
+    /** Removes the events of a heartbeat that got a response. */
+    synchronized void sent(List<StoreEvent> events) {
+        events.forEach(event -> queue.remove());
+    }
+}
