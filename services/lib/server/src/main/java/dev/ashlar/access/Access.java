@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.ashlar.access.filter.AccessFilter;
-import dev.ashlar.access.filter.FailedLoginLimiter;
+import dev.ashlar.access.filter.Authenticator;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Rules;
 import dev.ashlar.access.tls.Certificates;
@@ -30,7 +30,6 @@ import dev.ashlar.access.token.BadTokenFileException;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.access.token.TokenFiles;
 import dev.ashlar.access.token.TokenTable;
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.Names;
 
@@ -57,6 +56,7 @@ public final class Access implements AutoCloseable {
     private final Optional<Certificates> certificates;
     private final String problem;
     private final Names names = new Names();
+    private final Authenticator authenticator = new Authenticator();
 
     private Access(boolean on, Optional<TokenFiles> files, Optional<Certificates> certificates, String problem) {
         this.on = on;
@@ -153,9 +153,14 @@ public final class Access implements AutoCloseable {
         return on;
     }
 
-    /** Whose token a text is, for a port without the {@link #filter}; empty when it is not valid. */
+    /** Whose token a text is, without the throttle; empty when it is not valid. */
     public Optional<Token> tokenOf(String text) {
         return on ? tokens().find(text) : Optional.of(Token.ANYONE);
+    }
+
+    /** The login throttle, for a port without the {@link #filter}. */
+    public Authenticator authenticator() {
+        return authenticator;
     }
 
     /** The token with the name in a client's certificate; see {@link TokenTable#named}. */
@@ -169,7 +174,7 @@ public final class Access implements AutoCloseable {
                 on ? Optional.of(this::tokens) : Optional.empty(),
                 certificates.isPresent(),
                 rules,
-                new FailedLoginLimiter(Limits.BAD_TOKENS_PER_ADDRESS_MAX),
+                authenticator,
                 origins);
     }
 

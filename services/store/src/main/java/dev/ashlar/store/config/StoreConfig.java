@@ -45,6 +45,13 @@ public interface StoreConfig {
     /** File with the authorities whose certificates are logins for etcd's API, as the token of their common name. */
     Optional<String> etcdClientCaFile();
 
+    /** Host names that mean the keyspace {@code default} of etcd's API, without ports and separated by commas. */
+    Optional<List<String>> etcdDefaultHosts();
+
+    /** Whether etcd's API refuses a request whose host and token select no keyspace, instead of using {@code default}. */
+    @WithDefault("false")
+    boolean etcdRequireKeyspace();
+
     /** Directory that declares keyspaces of etcd's API: one file for each, with its quota, such as 2GiB. */
     Optional<String> keyspacesDir();
 

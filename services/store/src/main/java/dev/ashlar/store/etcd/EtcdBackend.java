@@ -10,10 +10,12 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.UserGrants;
+import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
@@ -31,6 +33,9 @@ import dev.ashlar.store.replica.Replica;
  * a store without one asks for the revision now and then, and for the changes.
  */
 final class EtcdBackend implements Backend {
+    /** Name of the backend for {@linkplain #isGuest guests}. It asks the keyspace {@code default} whether there is a leader. */
+    static final String GUEST = "";
+
     private static final RangeRequest ANY_READ = RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(new byte[1]))
             .setCountOnly(true)
@@ -77,15 +82,29 @@ final class EtcdBackend implements Backend {
 
     @Override
     public Future<byte[]> ask(Method method, Message request, Caller caller) {
-        if (method != Method.AUTHENTICATE) {
-            return leader.ask(number, method, request, asker(caller));
+        if (request instanceof AuthenticateRequest login) {
+            return login(login, caller);
         }
-        permissions.mayTry(caller, "");
-        return leader.ask(number, method, request, asker(caller.withToken(""))).onFailure(refused -> {
-            if (refused instanceof EtcdException error && error.error() == EtcdError.AUTH_FAILED) {
-                permissions.failed(caller);
-            }
-        });
+        return isGuest()
+                ? Future.failedFuture(guestRefusal(caller))
+                : leader.ask(number, method, request, asker(caller));
+    }
+
+    private Future<byte[]> login(AuthenticateRequest login, Caller caller) {
+        if (permissions.areNeeded()) {
+            return Future.succeededFuture(Answers.encode(header(0), permissions.loginByToken(caller, login)));
+        }
+        if (isGuest()) {
+            return Future.failedFuture(guestRefusal(caller));
+        }
+        return permissions.loginByPassword(
+                caller, name, login, () -> leader.ask(number, Method.AUTHENTICATE, login, asker(caller.withToken(""))));
+    }
+
+    private EtcdException guestRefusal(Caller caller) {
+        return permissions.areNeeded()
+                ? EtcdError.INVALID_TOKEN.exception()
+                : EtcdError.KEYSPACE_NOT_NAMED.exception(HostNames.seenIn(caller.url()));
     }
 
     @Override
@@ -173,7 +192,7 @@ final class EtcdBackend implements Backend {
 
     @Override
     public ResponseHeader header(long revision) {
-        return store.header(revision);
+        return store.header(isGuest() ? 0 : revision);
     }
 
     @Override
@@ -192,19 +211,27 @@ final class EtcdBackend implements Backend {
     }
 
     @Override
+    public boolean isGuest() {
+        return name.equals(GUEST);
+    }
+
+    @Override
     public boolean asksForTokens() {
         return permissions.areNeeded();
     }
 
     @Override
     public Grants grants(Caller caller) {
+        if (isGuest()) {
+            throw guestRefusal(caller);
+        }
         return permissions.of(caller, name);
     }
 
     /** Watches and snapshots are served by this store, so its replica tells what users may see. */
     @Override
     public void permit(Caller caller, Message request) {
-        if (permissions.areNeeded()) {
+        if (permissions.areNeeded() || isGuest()) {
             Backend.super.permit(caller, request);
         } else if (request instanceof WatchRequest || request instanceof SnapshotRequest) {
             seen().ifPresent(keyspace -> {

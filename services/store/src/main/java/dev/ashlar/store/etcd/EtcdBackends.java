@@ -1,10 +1,7 @@
 package dev.ashlar.store.etcd;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,25 +16,21 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
+import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replica;
 
 /**
- * The keyspaces for etcd's API of this store.
- *
- * <ol>
- *   <li>The first part of the host name is the name of the keyspace. An address, {@code localhost}, the name of this
- *       machine and those of the stores and their Services mean {@code default}.
- *   <li>The local replica may not have heard of a new keyspace yet, so the leader is asked before a name is refused.
- * </ol>
+ * The keyspaces for etcd's API of this store. {@link Permissions} decides which one a request selects. The local replica may not
+ * have heard of a new keyspace yet, so the leader is asked before a name is refused.
  */
 @Singleton
 class EtcdBackends implements Backends {
@@ -49,10 +42,8 @@ class EtcdBackends implements Backends {
     private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
-    /** Name of the set of stores: that of this one without its number. */
-    private final String stores;
-
-    private final String ownHost = ownHost();
+    private final HostNames hosts;
+    private final EtcdBackend guest;
     private final Map<Integer, EtcdBackend> backends = new ConcurrentHashMap<>();
     private final Load load;
     /** Names and numbers of the keyspaces as the leader has told them last, for a store without a replica. */
@@ -66,7 +57,7 @@ class EtcdBackends implements Backends {
             Snapshots snapshots,
             ThisStore store,
             Permissions permissions,
-            StoreConfig config,
+            HostNames hosts,
             StoreMemory memory) {
         this.load = Load.ofStore(memory.budget());
         this.vertx = vertx;
@@ -75,7 +66,8 @@ class EtcdBackends implements Backends {
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
-        this.stores = config.name().replaceFirst("-\\d+$", "");
+        this.hosts = hosts;
+        this.guest = backend(Keyspaces.DEFAULT, EtcdBackend.GUEST, load.strangers());
     }
 
     /** Begins to follow the limits of the keyspaces, and to ask for revisions when watches need them. */
@@ -108,13 +100,43 @@ class EtcdBackends implements Backends {
     }
 
     @Override
-    public Future<Backend> of(String host) {
-        String name = keyspaceOf(host);
-        return number(name)
-                .map(number -> backends.computeIfAbsent(
-                        number,
-                        first -> new EtcdBackend(
-                                number, name, load.ofKeyspace(number), leader, local, snapshots, store, permissions)));
+    public Future<Backend> of(Caller caller) {
+        try {
+            return named(permissions.authenticate(caller), caller);
+        } catch (EtcdException refused) {
+            return Future.failedFuture(refused);
+        }
+    }
+
+    @Override
+    public Future<Backend> forPublicCall(Caller caller) {
+        try {
+            return named(permissions.authenticate(caller), caller);
+        } catch (EtcdException refused) {
+            return refused.error() == EtcdError.NO_KEYSPACE
+                    ? Future.failedFuture(refused)
+                    : Future.succeededFuture(guest);
+        }
+    }
+
+    private Future<Backend> named(String name, Caller caller) {
+        return number(name).transform(found -> {
+            if (found.succeeded()) {
+                return Future.succeededFuture(backends.computeIfAbsent(
+                        found.result(), number -> backend(number, name, load.ofKeyspace(number))));
+            }
+            boolean isMissing =
+                    found.cause() instanceof EtcdException refused && refused.error() == EtcdError.NO_KEYSPACE;
+            return Future.failedFuture(
+                    isMissing
+                            ? EtcdError.NO_KEYSPACE.exception(HostNames.seenIn(caller.url())
+                                    + ", and selects the keyspace " + EtcdException.quoted(name))
+                            : found.cause());
+        });
+    }
+
+    private EtcdBackend backend(int number, String name, Load share) {
+        return new EtcdBackend(number, name, share, leader, local, snapshots, store, permissions);
     }
 
     /** The number of a keyspace. */
@@ -145,26 +167,9 @@ class EtcdBackends implements Backends {
         return backends.values();
     }
 
-    private String keyspaceOf(String host) {
-        String first = firstPart(host);
-        return isOwn(first) ? Keyspaces.DEFAULT_NAME : first;
-    }
-
-    private static String firstPart(String host) {
-        int dot = host.indexOf('.');
-        return (dot < 0 ? host : host.substring(0, dot)).toLowerCase(Locale.ROOT);
-    }
-
-    /** Whether the first part of a host name means this cluster, so that no keyspace can have it as its name. */
-    boolean isOwn(String first) {
-        // Names of keyspaces begin with a letter, as no address does but one of IPv6, which has colons.
-        return first.isEmpty()
-                || !Character.isLetter(first.charAt(0))
-                || first.indexOf(':') >= 0
-                || first.equals("localhost")
-                || first.equals(stores)
-                || first.startsWith(stores + "-")
-                || first.equals(ownHost);
+    /** Whether host names that begin with a name mean this cluster, so that no keyspace can have it. */
+    boolean isOwn(String name) {
+        return hosts.isReserved(name);
     }
 
     /** Throws an {@link ApiException} when no keyspace can have this name. */
@@ -176,14 +181,6 @@ class EtcdBackends implements Backends {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
                     "host names that begin with '" + name + "' mean the keyspace default. Choose another name");
-        }
-    }
-
-    private static String ownHost() {
-        try {
-            return firstPart(InetAddress.getLocalHost().getHostName());
-        } catch (UnknownHostException unnamed) {
-            return "localhost";
         }
     }
 }

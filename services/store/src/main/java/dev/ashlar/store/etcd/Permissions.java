@@ -1,71 +1,139 @@
 package dev.ashlar.store.etcd;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
+import io.vertx.core.Future;
 
 import dev.ashlar.access.Access;
-import dev.ashlar.access.filter.FailedLoginLimiter;
+import dev.ashlar.access.filter.Authenticator;
 import dev.ashlar.access.token.Token;
-import dev.ashlar.common.Limits;
+import dev.ashlar.access.token.TokenTable;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.proto.AuthenticateRequest;
+import dev.ashlar.etcd.proto.AuthenticateResponse;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.config.StoreConfig;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * What callers of etcd's API may do by the tokens of the cluster. A grant for a prefix permits the keys that begin with it, in
- * the keyspace that it names, or else in {@code default}. A caller who shows a certificate and no token has the token
- * whose name is in the certificate. In a cluster without tokens etcd's users count, whose rights the leader of the keys
- * checks: see {@link LeaderWork}.
+ * Authentication on etcd's port, with the tokens and the login throttle of the HTTP API: which keyspace a caller selects, and
+ * what it may do there. A caller who shows a certificate and no token has the token whose name is in the certificate. In a
+ * cluster without tokens etcd's users count, whose rights the leader checks: see {@link LeaderWork}.
+ *
+ * <p>Refusals are {@link EtcdException}s. Any thread.
  */
 @Singleton
 class Permissions {
     private final Access access;
-    private final FailedLoginLimiter attempts = new FailedLoginLimiter(Limits.BAD_TOKENS_PER_ADDRESS_MAX);
+    private final HostNames hosts;
+    private final boolean isKeyspaceRequired;
 
     @Inject
-    Permissions(Access access) {
+    Permissions(Access access, HostNames hosts, StoreConfig config) {
+        this(access, hosts, config.etcdRequireKeyspace());
+    }
+
+    Permissions(Access access, HostNames hosts, boolean isKeyspaceRequired) {
         this.access = access;
+        this.hosts = hosts;
+        this.isKeyspaceRequired = isKeyspaceRequired;
     }
 
     boolean areNeeded() {
         return access.isOn();
     }
 
-    /** Throws if the address of a caller has shown too many wrong passwords or tokens lately. */
-    void mayTry(Caller caller, String acceptedToken) {
-        if (attempts.waitMs(caller.address(), acceptedToken, System.nanoTime()) > 0) {
-            throw EtcdError.TOO_MANY_REQUESTS.exception();
+    /**
+     * Authenticates a request and returns the name of its keyspace: the one that the host names, else the only one of the token,
+     * else {@code default}. Call it once for each request, since an invalid token counts as a guess.
+     */
+    String authenticate(Caller caller) {
+        Token token = tokenAfterThrottle(caller);
+        String keyspace = hosts.keyspaceIn(caller.url()).or(token::onlyKeyspace).orElseGet(() -> {
+            if (isKeyspaceRequired) {
+                throw EtcdError.KEYSPACE_NOT_NAMED.exception(HostNames.seenIn(caller.url()));
+            }
+            return Keyspaces.DEFAULT_NAME;
+        });
+        if (!token.isAdmin() && token.in(keyspace).grants().isEmpty()) {
+            throw EtcdError.PERMISSION_DENIED.exception(HostNames.seenIn(caller.url())
+                    + ", and its token or certificate is not for the keyspace " + EtcdException.quoted(keyspace));
+        }
+        return keyspace;
+    }
+
+    private Token tokenAfterThrottle(Caller caller) {
+        Optional<Token> token = tokenOf(caller);
+        if (!access.isOn() || caller.token().isEmpty()) {
+            // Neither a certificate nor a missing token is a guess.
+            return token.orElseThrow(EtcdError.INVALID_TOKEN::exception);
+        }
+        try {
+            return access.authenticator().authenticate(caller.address(), token);
+        } catch (ApiException refused) {
+            throw (refused.code() == ErrorCode.TOO_MANY_REQUESTS
+                            ? EtcdError.TOO_MANY_REQUESTS
+                            : EtcdError.INVALID_TOKEN)
+                    .exception();
         }
     }
 
-    /** Notes a wrong password or token. */
-    void failed(Caller caller) {
-        attempts.failed(caller.address(), System.nanoTime());
+    private Optional<Token> tokenOf(Caller caller) {
+        boolean byCertificate =
+                access.isOn() && caller.token().isEmpty() && !caller.certified().isEmpty();
+        return byCertificate ? Optional.of(access.tokenNamed(caller.certified())) : access.tokenOf(caller.token());
+    }
+
+    /** {@code Authenticate} in a cluster with tokens: the password is a token, and the user name does not matter. */
+    AuthenticateResponse loginByToken(Caller caller, AuthenticateRequest login) {
+        try {
+            var unused = authenticate(caller.withToken(login.getPassword()));
+        } catch (EtcdException refused) {
+            throw refused.error() == EtcdError.INVALID_TOKEN ? EtcdError.AUTH_FAILED.exception() : refused;
+        }
+        return AuthenticateResponse.newBuilder().setToken(login.getPassword()).build();
+    }
+
+    /** {@code Authenticate} of one of etcd's users, behind the throttle. */
+    <T> Future<T> loginByPassword(
+            Caller caller, String keyspace, AuthenticateRequest login, Supplier<Future<T>> check) {
+        Authenticator authenticator = access.authenticator();
+        String credential = TokenTable.proof(keyspace + " " + login.getName() + "\0" + login.getPassword());
+        try {
+            authenticator.throttle(caller.address(), credential);
+        } catch (ApiException throttled) {
+            return Future.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
+        }
+        return check.get().andThen(result -> {
+            if (result.succeeded()) {
+                authenticator.accepted(caller.address(), credential);
+            } else if (result.cause() instanceof EtcdException refused && refused.error() == EtcdError.AUTH_FAILED) {
+                authenticator.failed(caller.address());
+            }
+        });
     }
 
     /**
-     * The grants of a caller in a keyspace. Throws an {@link dev.ashlar.etcd.state.EtcdException} if the token is not valid, or
-     * not for this keyspace.
+     * The present grants of an {@linkplain #authenticate authenticated} caller. Streams ask again and again, so a token that
+     * was removed does not count as a guess here.
      */
     Grants of(Caller caller, String keyspace) {
         if (!access.isOn()) {
             return Grants.ALL;
         }
-        boolean byCertificate = caller.token().isEmpty() && !caller.certified().isEmpty();
-        Optional<Token> token =
-                byCertificate ? Optional.of(access.tokenNamed(caller.certified())) : access.tokenOf(caller.token());
-        mayTry(caller, token.map(Token::name).orElse(""));
-        if (token.isEmpty()) {
-            failed(caller);
-            throw EtcdError.INVALID_TOKEN.exception();
-        }
-        Token here = token.get().in(keyspace);
+        Token here =
+                tokenOf(caller).orElseThrow(EtcdError.INVALID_TOKEN::exception).in(keyspace);
         if (here.grants().isEmpty()) {
             throw EtcdError.PERMISSION_DENIED.exception();
         }

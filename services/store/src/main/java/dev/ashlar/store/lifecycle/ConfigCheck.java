@@ -21,6 +21,7 @@ final class ConfigCheck {
         problems.text("ASHLAR_DATA_DIR", config.dataDir());
         config.corsOrigins().ifPresent(problems::origins);
         problems.advertiseHost(config.advertiseHost());
+        config.etcdDefaultHosts().ifPresent(hosts -> problems.hostNames("ASHLAR_ETCD_DEFAULT_HOSTS", hosts));
         problems.text("ASHLAR_PEER_HOST", config.peerHost());
         problems.elections(config.heartbeatMs(), config.electionMs());
         problems.range("ASHLAR_PEER_PORT", config.peerPort(), 1, 65_535);

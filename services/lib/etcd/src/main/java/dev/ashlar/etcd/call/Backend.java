@@ -90,6 +90,14 @@ public interface Backend {
         }
     }
 
+    /**
+     * Whether this backend serves probes and logins for callers who may not use a keyspace. It has no data, and responds the
+     * same whether or not the keyspace in the host name exists.
+     */
+    default boolean isGuest() {
+        return false;
+    }
+
     /** Whether the cluster asks for tokens of its own. */
     boolean asksForTokens();
 

@@ -2,11 +2,16 @@ package dev.ashlar.etcd.call;
 
 import io.vertx.core.Future;
 
-/** The keyspaces of the cluster. */
+/** The keyspaces of the cluster. Each request asks once, before its body is read. */
 public interface Backends {
     /**
-     * The keyspace that a client means by the host name with which it has found this store. Always the same object for the
-     * same keyspace. Fails with an {@link dev.ashlar.etcd.state.EtcdException} when there is none.
+     * Authenticates a caller, and finds the keyspace that its host name or token selects. Always the same object for the same
+     * keyspace. Fails with an {@link dev.ashlar.etcd.state.EtcdException} when the caller may not use a keyspace.
      */
-    Future<Backend> of(String host);
+    Future<Backend> of(Caller caller);
+
+    /** The same for a call that needs no login. A caller who may not use a keyspace becomes a {@link Backend#isGuest guest}. */
+    default Future<Backend> forPublicCall(Caller caller) {
+        return of(caller);
+    }
 }

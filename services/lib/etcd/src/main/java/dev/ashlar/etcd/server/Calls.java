@@ -22,10 +22,6 @@ import dev.ashlar.etcd.proto.AuthStatusRequest;
 import dev.ashlar.etcd.proto.AuthStatusResponse;
 import dev.ashlar.etcd.proto.AuthUserAddRequest;
 import dev.ashlar.etcd.proto.AuthUserChangePasswordRequest;
-import dev.ashlar.etcd.proto.AuthenticateRequest;
-import dev.ashlar.etcd.proto.AuthenticateResponse;
-import dev.ashlar.etcd.proto.HealthCheckResponse;
-import dev.ashlar.etcd.proto.HealthCheckResponse.ServingStatus;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
@@ -47,7 +43,7 @@ final class Calls {
 
     /** The encoded answer. Fails with an {@link EtcdException}. */
     Future<byte[]> answer(Method method, Message request, Caller caller) {
-        if (method == Method.MEMBER_LIST && backend.asksForTokens() && caller.isAnonymous()) {
+        if (method == Method.MEMBER_LIST && backend.isGuest()) {
             return Future.succeededFuture(Answers.encode(backend.header(0), onlyMember(caller.url())));
         }
         try {
@@ -97,21 +93,12 @@ final class Calls {
             case ALARM -> answered(AlarmResponse.getDefaultInstance());
             // RocksDB gives space back by itself. As in etcd, this answer has no header.
             case DEFRAGMENT -> Future.succeededFuture(EMPTY);
-            case HEALTH -> backend.current().transform(current -> health(current.succeeded()));
             default -> Future.failedFuture(EtcdError.NOT_SERVED.exception());
         };
     }
 
-    private static Future<byte[]> health(boolean serves) {
-        return Future.succeededFuture(HealthCheckResponse.newBuilder()
-                .setStatus(serves ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)
-                .build()
-                .toByteArray());
-    }
-
     private Future<byte[]> byLeader(Method method, Message request, Caller caller) {
         return switch (request) {
-            case AuthenticateRequest login when backend.asksForTokens() -> byToken(login, caller);
             case AuthStatusRequest status
             when backend.asksForTokens() ->
                 answered(AuthStatusResponse.newBuilder().setEnabled(true).build());
@@ -159,17 +146,6 @@ final class Calls {
                 throw EtcdError.UNREADABLE.exception();
             }
         });
-    }
-
-    /** In a cluster with tokens the password of a user is one of them; the name of the user does not matter. */
-    private Future<byte[]> byToken(AuthenticateRequest login, Caller caller) {
-        try {
-            var unused = backend.grants(caller.withToken(login.getPassword()));
-        } catch (EtcdException refused) {
-            throw refused.error() == EtcdError.INVALID_TOKEN ? EtcdError.AUTH_FAILED.exception() : refused;
-        }
-        return answered(
-                AuthenticateResponse.newBuilder().setToken(login.getPassword()).build());
     }
 
     private Future<byte[]> answered(Message answer) {

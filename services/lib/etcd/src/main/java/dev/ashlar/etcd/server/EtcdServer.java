@@ -14,6 +14,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 
+import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Method;
@@ -24,7 +25,7 @@ import dev.ashlar.etcd.http.PortMemory;
 
 /**
  * etcd's API on one port: gRPC, and JSON for everything else. Each event loop has a part of the connections, and everything
- * that belongs to them. The host name in a request chooses the keyspace.
+ * that belongs to them. The host name or the token of a request selects the keyspace.
  */
 public final class EtcdServer {
     private final Vertx vertx;
@@ -120,7 +121,7 @@ public final class EtcdServer {
             if (method.isPresent()) {
                 call(request, new JsonCodec(vertx, request, method.get(), settings.origins()));
             } else {
-                keyspace(request)
+                held(request, backends.forPublicCall(Callers.of(request, request.gone())))
                         .onSuccess(backend -> new Pages(backend).handle(request))
                         .onFailure(cause -> Refusals.send(request, Refusals.exceptionOf(cause)));
             }
@@ -129,12 +130,19 @@ public final class EtcdServer {
         private void call(Exchange request, Codec codec) {
             Call call = new Call(vertx, request, codec, settings.listener());
             if (call.start()) {
-                keyspace(request).onComplete(backend -> serviceOf(backend).serve(call), call::fail);
+                held(request, isPublic(call) ? backends.forPublicCall(call.caller()) : backends.of(call.caller()))
+                        .onComplete(backend -> serviceOf(backend).serve(call), call::fail);
             }
         }
 
-        private Future<Backend> keyspace(Exchange request) {
-            Future<Backend> keyspace = backends.of(request.origin().host());
+        /** Whether a call needs no login. Patroni lists the members before it logs in. */
+        private static boolean isPublic(Call call) {
+            Method method = call.method().orElseThrow();
+            return method == Method.MEMBER_LIST ? call.caller().isAnonymous() : !Rights.needsLogin(method.request());
+        }
+
+        /** Keeps the body of a request until its keyspace is found. */
+        private static Future<Backend> held(Exchange request, Future<Backend> keyspace) {
             if (!keyspace.succeeded()) {
                 request.hold();
             }

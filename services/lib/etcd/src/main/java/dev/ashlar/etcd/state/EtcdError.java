@@ -104,6 +104,10 @@ public enum EtcdError {
             Code.NOT_FOUND,
             "ashlar: there is no such keyspace. Clients choose one by the first part of the host name, and"
                     + " `ashlar keyspace ls` lists them"),
+    KEYSPACE_NOT_NAMED(
+            Code.FAILED_PRECONDITION,
+            "ashlar: this cluster requires a keyspace; nothing was changed. Use a host name that begins with the keyspace, or a"
+                    + " token for one keyspace"),
     BAD_KEYSPACE_NAME(
             Code.INVALID_ARGUMENT,
             "ashlar: the name of a keyspace has 1 to 63 of a-z, 0-9 and '-', begins with a letter and does not end with '-'"),
@@ -164,6 +168,11 @@ public enum EtcdError {
 
     /** This error as an exception. */
     public EtcdException exception() {
-        return new EtcdException(this);
+        return new EtcdException(this, text);
+    }
+
+    /** This error with a sentence about the request. Not for errors on whose exact text etcd's clients act. */
+    public EtcdException exception(String detail) {
+        return new EtcdException(this, text + ". " + detail);
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.vertx.core.net.HostAndPort;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,8 +59,10 @@ class Http2ConnectionTest {
                 .send();
 
         assertThat(client.streams)
-                .extracting(stream -> stream.origin().host())
-                .containsExactly("team", "other", "team", Origin.INVALID_HOST, "10.0.0.1");
+                .extracting(stream -> Origin.endpointOf(stream.origin().url())
+                        .map(HostAndPort::host)
+                        .orElse("invalid"))
+                .containsExactly("team", "other", "team", "invalid", "10.0.0.1");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.ashlar.etcd.server;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.vertx.core.Context;
@@ -19,9 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.SnapshotResponse;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,6 +37,7 @@ class GrpcCallsTest {
     private final HttpClient client = vertx.createHttpClient(
             new HttpClientOptions().setProtocolVersion(HttpVersion.HTTP_2).setHttp2ClearTextUpgrade(false));
     private MemoryBackend backend;
+    private volatile Supplier<Backend> keyspace = () -> backend;
     private int port;
 
     /** @param error text of gRPC's status; empty for success */
@@ -47,7 +51,7 @@ class GrpcCallsTest {
         }
         HttpServerOptions options = new HttpServerOptions().setHost("127.0.0.1").setPort(port);
         // The keyspace is found a moment later, so that the body has to wait for it.
-        await(EtcdServer.open(vertx, options, host -> vertx.timer(1).map(backend), 1_000, 1));
+        await(EtcdServer.open(vertx, options, caller -> vertx.timer(1).map(later -> keyspace.get()), 1_000, 1));
     }
 
     @AfterEach
@@ -105,6 +109,20 @@ class GrpcCallsTest {
         assertThat(error("/etcdserverpb.KV/Other", put(1))).isEqualTo(EtcdError.NOT_SERVED.text());
 
         assertThat(backend.revision()).isEqualTo(1);
+    }
+
+    @Test
+    void aRefusalThatQuotesTheRequestIsPercentEncodedForGrpcAlone() {
+        keyspace = () -> {
+            throw EtcdError.NO_KEYSPACE.exception(EtcdException.quoted("100%\u00e4\""));
+        };
+
+        assertThat(error(PUT, put(1))).endsWith(". '100%25%C3%A4\"'");
+        assertThat(call("/v3/kv/put", "application/json", Buffer.buffer("{}"))
+                        .body()
+                        .toJsonObject()
+                        .getString("message"))
+                .endsWith(". '100%\u00e4\"'");
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.ashlar.access.filter;
 
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -12,8 +11,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 import dev.ashlar.access.answer.Freshness;
 import dev.ashlar.access.answer.ProblemAnswer;
@@ -40,24 +37,20 @@ public final class AccessFilter {
     /** Before every other route. */
     public static final int ORDER = Integer.MIN_VALUE;
 
-    private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
     private static final String KEYS = "/v1/kv/";
     private static final String LOCKS = "/v1/locks/";
     private static final Permission PEER = new Permission.Peer();
     private static final AttributeKey<CachedCredential> ACCEPTED = AttributeKey.valueOf("ashlar.accepted");
     private static final String SCHEME = "Bearer ";
     private static final int TOKEN_CHARS_MAX = 512;
-    private static final long LOG_EVERY_NANOS = 60_000_000_000L;
 
     private final Optional<Supplier<TokenTable>> tokens;
     private final boolean peersShowCertificates;
     private final Rules rules;
-    private final FailedLoginLimiter attempts;
+    private final Authenticator authenticator;
     private final Origins origins;
-    private final LongAdder unauthenticated = new LongAdder();
+    private final LongAdder withoutToken = new LongAdder();
     private final LongAdder forbidden = new LongAdder();
-    private final LongAdder slowed = new LongAdder();
-    private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
     /**
      * Lets nothing pass yet: {@link #handle} is to be made the first route.
@@ -70,12 +63,12 @@ public final class AccessFilter {
             Optional<Supplier<TokenTable>> tokens,
             boolean peersShowCertificates,
             Rules rules,
-            FailedLoginLimiter attempts,
+            Authenticator authenticator,
             Origins origins) {
         this.tokens = tokens;
         this.peersShowCertificates = peersShowCertificates;
         this.rules = rules;
-        this.attempts = attempts;
+        this.authenticator = authenticator;
         this.origins = origins;
     }
 
@@ -114,7 +107,6 @@ public final class AccessFilter {
         return before != null
                 && authorization.isPresent()
                 && before.isAgain(tokens.get().get().edition(), authorization.get())
-                && attempts.isQuiet()
                 && !before.token().isPeer()
                 && need.isMetBy(before.token());
     }
@@ -157,7 +149,7 @@ public final class AccessFilter {
 
     /** Requests refused with 401 since the start. */
     public long unauthenticated() {
-        return unauthenticated.sum();
+        return withoutToken.sum() + authenticator.invalid();
     }
 
     /** Requests refused with 403 since the start. */
@@ -167,7 +159,7 @@ public final class AccessFilter {
 
     /** Requests refused with 429 since too many tokens were tried. */
     public long slowed() {
-        return slowed.sum();
+        return authenticator.throttled();
     }
 
     /** The first route. */
@@ -241,33 +233,19 @@ public final class AccessFilter {
                 noteAccepted(request, CachedCredential.NOTHING);
                 return;
             }
-            throw unauthenticated("there is no token: send Authorization: Bearer <token>");
+            withoutToken.increment();
+            throw new ApiException(ErrorCode.UNAUTHENTICATED, "there is no token: send Authorization: Bearer <token>");
         }
         CachedCredential before = request.connection() instanceof ConnectionBase connection
                 ? connection.channel().attr(ACCEPTED).get()
                 : null;
         if (before != null && before.isAgain(table.edition(), header)) {
-            if (!attempts.isQuiet()) {
-                waitWhenSlowed(request, before.token().name());
-            }
             permit(request, path, before.token());
             return;
         }
-        Optional<Token> shown = find(table, header);
-        if (!attempts.isQuiet()) {
-            waitWhenSlowed(request, shown.map(Token::name).orElse(""));
-        }
-        if (shown.isEmpty()) {
-            String address = address(request);
-            attempts.failed(address, System.nanoTime());
-            logNowAndThen(address);
-            throw unauthenticated("the token is not valid");
-        }
-        permit(request, path, shown.get());
-        CachedCredential accepted = new CachedCredential(table.edition(), header, shown.get());
-        if (noteAccepted(request, accepted)) {
-            attempts.accepted(address(request), accepted.token().name());
-        }
+        Token token = authenticator.authenticate(address(request), find(table, header));
+        permit(request, path, token);
+        noteAccepted(request, new CachedCredential(table.edition(), header, token));
     }
 
     private void permit(HttpServerRequest request, String path, Token token) {
@@ -306,22 +284,10 @@ public final class AccessFilter {
                 : Optional.of(new ApiException(ErrorCode.FORBIDDEN, "this request now requires " + need.words()));
     }
 
-    private void waitWhenSlowed(HttpServerRequest request, String acceptedToken) {
-        long waitMs = attempts.waitMs(address(request), acceptedToken, System.nanoTime());
-        if (waitMs > 0) {
-            slowed.increment();
-            throw new ApiException(
-                    ErrorCode.TOO_MANY_REQUESTS, "too many invalid tokens came from this address", waitMs);
-        }
-    }
-
-    /** Says whether the connection has shown another token before, or none. */
-    private static boolean noteAccepted(HttpServerRequest request, CachedCredential shown) {
+    private static void noteAccepted(HttpServerRequest request, CachedCredential shown) {
         if (request.connection() instanceof ConnectionBase connection) {
-            CachedCredential before = connection.channel().attr(ACCEPTED).getAndSet(shown);
-            return before == null || before.token() != shown.token();
+            connection.channel().attr(ACCEPTED).set(shown);
         }
-        return false;
     }
 
     private Permission need(HttpServerRequest request, String path) {
@@ -355,22 +321,9 @@ public final class AccessFilter {
         return remote == null || remote.hostAddress() == null ? "" : remote.hostAddress();
     }
 
-    private ApiException unauthenticated(String detail) {
-        unauthenticated.increment();
-        return new ApiException(ErrorCode.UNAUTHENTICATED, detail);
-    }
-
     private ApiException forbidden(Permission need) {
         forbidden.increment();
         return new ApiException(ErrorCode.FORBIDDEN, "this needs " + need.words());
-    }
-
-    private void logNowAndThen(String address) {
-        long now = System.nanoTime();
-        long next = nextLogNanos.get();
-        if (now - next >= 0 && nextLogNanos.compareAndSet(next, now + LOG_EVERY_NANOS)) {
-            LOG.warn("invalid token from {}; {} requests refused so far", address, unauthenticated());
-        }
     }
 
     /** Answers with a problem, whatever of the body has come. */

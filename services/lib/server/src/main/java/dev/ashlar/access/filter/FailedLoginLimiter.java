@@ -1,10 +1,10 @@
 package dev.ashlar.access.filter;
 
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.SequencedSet;
 
 import dev.ashlar.common.Limits;
 
@@ -23,17 +23,22 @@ import dev.ashlar.common.Limits;
  */
 public final class FailedLoginLimiter {
     private static final long REFILL_NANOS = 1_000_000_000L;
-    private static final int GOOD_PER_ADDRESS_MAX = 16;
+    /** One address may be a proxy with all tokens of the cluster behind it. */
+    private static final int ACCEPTED_MAX = 5 * Limits.TOKENS_MAX;
+
+    private record Accepted(String address, String token) {}
 
     private static final class Address {
         /** By this time everything has been refilled. */
         private long fullAtNanos;
 
         private boolean failed;
-        private final Set<String> good = new HashSet<>();
     }
 
     private final Map<String, Address> addresses = new LinkedHashMap<>(64, 0.75f, true);
+    /** The least recently used one comes first. */
+    private final SequencedSet<Accepted> accepted = new LinkedHashSet<>();
+
     private final long burstNanos;
     private volatile long quietAfterNanos;
     private volatile boolean quiet = true;
@@ -63,9 +68,9 @@ public final class FailedLoginLimiter {
 
     /** Notes that a token was accepted; once per connection is enough. */
     public synchronized void accepted(String address, String token) {
-        Set<String> good = address(address).good;
-        if (good.size() < GOOD_PER_ADDRESS_MAX) {
-            good.add(token);
+        accepted.addLast(new Accepted(address, token));
+        if (accepted.size() > ACCEPTED_MAX) {
+            accepted.removeFirst();
         }
     }
 
@@ -84,7 +89,7 @@ public final class FailedLoginLimiter {
                 return 0;
             }
             Address seen = addresses.get(address);
-            if (seen == null || !seen.failed || seen.good.contains(acceptedToken)) {
+            if (seen == null || accepted.contains(new Accepted(address, acceptedToken))) {
                 return 0;
             }
             long over = seen.fullAtNanos - nowNanos - burstNanos;

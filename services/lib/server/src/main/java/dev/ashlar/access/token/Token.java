@@ -2,6 +2,7 @@ package dev.ashlar.access.token;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +40,15 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
                 name,
                 Stream.concat(everywhere, keyspaces.getOrDefault(keyspace, List.of()).stream())
                         .toList());
+    }
+
+    /** The keyspace of a token that has grants in exactly one. An administrator of the cluster has them in all. */
+    public Optional<String> onlyKeyspace() {
+        if (grants.isEmpty()) {
+            return keyspaces.size() == 1 ? keyspaces.keySet().stream().findFirst() : Optional.empty();
+        }
+        boolean onlyDefault = !isAdmin() && keyspaces.keySet().stream().allMatch(DEFAULT::equals);
+        return onlyDefault ? Optional.of(DEFAULT) : Optional.empty();
     }
 
     /** Whether it may do everything that a client can do. */

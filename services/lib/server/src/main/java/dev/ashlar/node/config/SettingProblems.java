@@ -67,6 +67,15 @@ public final class SettingProblems {
         }
     }
 
+    /** Checks a list of host names. */
+    public void hostNames(String name, List<String> hosts) {
+        for (String host : hosts) {
+            if (!host.strip().matches("[\\w.-]+|\\[[\\p{XDigit}:.]+]")) {
+                problems.add(name + " has '" + host + "'; it must be host names without a scheme, port or wildcard");
+            }
+        }
+    }
+
     /** Checks {@code ASHLAR_HEARTBEAT_MS} and {@code ASHLAR_ELECTION_MS}. */
     public void elections(long heartbeatMs, long electionMs) {
         range("ASHLAR_HEARTBEAT_MS", heartbeatMs, 10, 60_000);

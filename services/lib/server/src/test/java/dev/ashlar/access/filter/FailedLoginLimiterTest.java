@@ -44,6 +44,22 @@ class FailedLoginLimiterTest {
     }
 
     @Test
+    void aProxyMayHaveEveryTokenOfTheClusterBehindIt() {
+        FailedLoginLimiter attempts = new FailedLoginLimiter(1);
+        for (int i = 0; i < Limits.TOKENS_MAX; i++) {
+            attempts.accepted("proxy", "team-" + i);
+        }
+
+        attempts.failed("proxy", START);
+        attempts.failed("proxy", START);
+
+        assertThat(attempts.waitMs("proxy", "team-0", START)).isZero();
+        assertThat(attempts.waitMs("proxy", "team-" + (Limits.TOKENS_MAX - 1), START))
+                .isZero();
+        assertThat(attempts.waitMs("proxy", "other", START)).isPositive();
+    }
+
+    @Test
     void remembersABoundedNumberOfAddresses() {
         FailedLoginLimiter attempts = new FailedLoginLimiter(1);
         for (int i = 0; i < Limits.ATTEMPT_ADDRESSES_MAX + 100; i++) {

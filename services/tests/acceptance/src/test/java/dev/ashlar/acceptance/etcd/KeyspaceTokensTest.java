@@ -60,7 +60,7 @@ class KeyspaceTokensTest {
                     .asString(StandardCharsets.ISO_8859_1)
                     .contains("shop/cart");
             assertThat(message(store, "admin", "default", "maintenance/snapshot", "{}"))
-                    .isEqualTo(DENIED);
+                    .startsWith(DENIED);
             assertThat(message(store, "reader", "team-a", "kv/range", KEY)).isEmpty();
             assertThat(message(store, "reader", "team-a", "kv/range", OTHER)).isEqualTo(DENIED);
             assertThat(message(store, "reader", "team-a", "kv/put", PUT)).isEqualTo(DENIED);
@@ -69,7 +69,9 @@ class KeyspaceTokensTest {
                 for (String call : new String[] {"kv/range", "lease/grant", "lease/leases"}) {
                     assertThat(message(store, caller, "default", call, call.equals("kv/range") ? KEY : "{}"))
                             .as("%s of %s in default", call, caller)
-                            .isEqualTo(DENIED);
+                            .isEqualTo(
+                                    DENIED
+                                            + ". The request has the host 'default:2379', and its token or certificate is not for the keyspace 'default'");
                 }
                 assertThat(AshlarCli.run(cluster, "get", "shop/cart", "--token", tokens.get(caller))
                                 .output())
