@@ -37,6 +37,16 @@ public final class Account {
                 : reservation.share.pool.enqueue(reservation, amount, waitMs);
     }
 
+    /** Whether the pool has room for the smallest reservation of this account. */
+    public boolean hasRoom(Resource resource) {
+        return hasRoom(resource, 1);
+    }
+
+    /** Whether the pool has room for an amount, whoever waits. If not, stalled clients are evicted soon. */
+    public boolean hasRoom(Resource resource, long amount) {
+        return shares.get(resource).pool.hasRoom(empty(resource), amount);
+    }
+
     /** Amount that this account holds now. */
     public long reserved(Resource resource) {
         Pool.Share share = shares.get(resource);

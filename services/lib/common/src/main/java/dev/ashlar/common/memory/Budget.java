@@ -3,7 +3,10 @@ package dev.ashlar.common.memory;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The requests and bytes that all clients of a process may use at the same time, on all ports. Each keyspace reserves through
@@ -47,11 +50,14 @@ public final class Budget {
     }
 
     public Budget(Sizes sizes) {
-        this(sizes, STALL);
+        this(sizes, STALL, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run));
     }
 
-    /** @param stall time without progress after which a reservation may be evicted */
-    public Budget(Sizes sizes, Duration stall) {
+    /**
+     * @param stall time without progress after which a reservation may be evicted
+     * @param later runs the next search for stalled reservations, after a pause
+     */
+    public Budget(Sizes sizes, Duration stall, Executor later) {
         for (Resource resource : Resource.values()) {
             long capacity =
                     switch (resource) {
@@ -63,7 +69,7 @@ public final class Budget {
                         case REQUEST_BYTES -> sizes.requestBytes();
                         case RESPONSE_BYTES -> sizes.responseBytes();
                     };
-            pools.put(resource, new Pool(capacity, stall));
+            pools.put(resource, new Pool(capacity, stall, later));
         }
         defaultAccount = newAccount(sizes.defaultRequests());
         peers = newAccount(Long.MAX_VALUE);

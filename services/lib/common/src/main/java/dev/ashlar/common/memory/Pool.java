@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -30,15 +31,21 @@ final class Pool {
 
     private static final int SMALL_HEADROOM_DIVISOR = 16;
     private static final int LITTLE_DIVISOR = 1_024;
-    private static final int CHECKS_PER_STALL = 5;
 
     private final long capacity;
+    /** Amount below which an account holds next to nothing. */
+    private final long little;
+
     private final long stallNanos;
+    private final Executor later;
     private final Lane small = new Lane();
     private final Lane large = new Lane();
     private final Map<Reservation, Runnable> evictable = new HashMap<>();
 
     private long reserved;
+    /** The sum of what the accounts hold, each counted up to {@link #little}. */
+    private long reservedLittle;
+
     private long evicted;
     private boolean isCheckScheduled;
 
@@ -94,8 +101,10 @@ final class Pool {
         }
     }
 
-    Pool(long capacity, Duration stall) {
+    Pool(long capacity, Duration stall, Executor later) {
+        this.later = later;
         this.capacity = capacity;
+        this.little = Math.max(1, capacity / LITTLE_DIVISOR);
         this.stallNanos = stall.toNanos();
     }
 
@@ -136,6 +145,14 @@ final class Pool {
         return waiter.granted();
     }
 
+    synchronized boolean hasRoom(Reservation empty, long amount) {
+        boolean fits = fits(empty, amount);
+        if (!fits) {
+            scheduleCheck();
+        }
+        return fits;
+    }
+
     private Lane laneOf(long amount) {
         return amount <= Budget.SMALL_BYTES ? small : large;
     }
@@ -147,8 +164,10 @@ final class Pool {
         }
         long free = capacity - reserved;
         if (reservation.amount + amount <= Budget.SMALL_BYTES) {
-            boolean holdsLittle = share.held <= capacity / LITTLE_DIVISOR;
-            return free - amount >= (holdsLittle ? 0 : (capacity + share.held) / SMALL_HEADROOM_DIVISOR);
+            // An account that holds little is served even when others have overdrawn the pool.
+            return share.held < little
+                    ? free >= amount || reservedLittle + amount <= capacity / SMALL_HEADROOM_DIVISOR
+                    : free - amount >= (capacity + share.held) / SMALL_HEADROOM_DIVISOR;
         }
         long smallOnly = capacity / SMALL_ONLY_DIVISOR;
         // The second case lets an amount of any size through, alone: a pool that is set too small slows requests down.
@@ -158,7 +177,9 @@ final class Pool {
 
     private void add(Reservation reservation, long difference) {
         reservation.amount += difference;
-        reservation.share.held += difference;
+        Share share = reservation.share;
+        reservedLittle += Math.min(share.held + difference, little) - Math.min(share.held, little);
+        share.held += difference;
         reserved += difference;
     }
 
@@ -197,6 +218,9 @@ final class Pool {
     void resize(Reservation reservation, long amount) {
         synchronized (this) {
             add(reservation, reservation.isClosed ? 0 : amount - reservation.amount);
+            if (reserved > capacity) {
+                scheduleCheck();
+            }
             if (!hasWaiters()) {
                 return;
             }
@@ -250,8 +274,7 @@ final class Pool {
     private void scheduleCheck() {
         if (!isCheckScheduled) {
             isCheckScheduled = true;
-            CompletableFuture.delayedExecutor(stallNanos / CHECKS_PER_STALL, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(this::evictStalled);
+            later.execute(this::evictStalled);
         }
     }
 
@@ -265,7 +288,7 @@ final class Pool {
             });
             evicted += evictions.size();
             isCheckScheduled = false;
-            if (hasWaiters()) {
+            if (hasWaiters() || reserved > capacity) {
                 scheduleCheck();
             }
         }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -58,6 +57,15 @@ class BudgetTest {
 
         assertThat(budget.reserved(RESPONSE_BYTES)).isLessThanOrEqualTo(64 * MIB);
         assertThat(other.tryReserve(RESPONSE_BYTES, 1_000)).isPresent();
+    }
+
+    @Test
+    void anOverdrawnPoolStillServesAnAccountThatHoldsLittle() {
+        greedy.empty(RESPONSE_BYTES).resize(100 * MIB);
+
+        assertThat(greedy.hasRoom(RESPONSE_BYTES)).isFalse();
+        assertThat(other.tryReserve(RESPONSE_BYTES, 1_000)).isPresent();
+        assertThat(other.tryReserve(RESPONSE_BYTES, MIB)).isEmpty();
     }
 
     @Test
@@ -119,16 +127,19 @@ class BudgetTest {
     }
 
     @Test
-    void onlyStalledClientsAreEvictedForAWaiter() throws Exception {
-        Budget quick = new Budget(SIZES, Duration.ofMillis(20));
+    void onlyStalledClientsAreEvictedForAWaiter() {
+        List<Runnable> checks = new ArrayList<>();
+        Budget quick = new Budget(SIZES, Duration.ZERO, checks::add);
         List<Reservation> held = fill(quick.account(1), 20 * MIB);
         AtomicBoolean isReaderEvicted = new AtomicBoolean();
         held.get(0).evictWhenStalled(() -> isReaderEvicted.set(true));
         held.get(0).keep();
         held.get(1).evictWhenStalled(held.get(1)::close);
 
-        quick.account(2).reserve(RESPONSE_BYTES, 30 * MIB, FOREVER_MS).get(1, TimeUnit.MINUTES);
+        CompletableFuture<Reservation> waiter = quick.account(2).reserve(RESPONSE_BYTES, 30 * MIB, FOREVER_MS);
+        checks.removeFirst().run();
 
+        assertThat(waiter).isCompleted();
         assertThat(isReaderEvicted).isFalse();
         assertThat(quick.evicted(RESPONSE_BYTES)).isOne();
     }

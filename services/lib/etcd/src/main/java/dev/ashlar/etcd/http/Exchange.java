@@ -4,6 +4,8 @@ import java.util.function.Consumer;
 
 import io.vertx.core.Future;
 
+import dev.ashlar.common.memory.Account;
+
 /** One request with its answer. What is sent after the end of the answer, or to a client that has gone, is dropped. */
 public interface Exchange {
     String method();
@@ -19,6 +21,13 @@ public interface Exchange {
     /** Completes when the client does not wait for the answer any more. */
     Future<Void> gone();
 
+    /**
+     * Names the account for the memory of the body and of the unsent response. Until then they count as anonymous.
+     *
+     * @param noRoom ends the exchange when the budget has no room for the body
+     */
+    void charge(Account account, Runnable noRoom);
+
     /** Keeps the body until {@link #read} is called, which may then happen in a later task. */
     void hold();
 
@@ -31,8 +40,18 @@ public interface Exchange {
     /** Begins a successful answer whose length is not known. */
     void begin(String contentType);
 
-    /** Sends a part of the answer. The bytes must not be changed afterwards. */
+    /**
+     * Sends a part of the response. The bytes must not be changed afterwards. They count against the budget until the client
+     * has received them, so the caller may release its own reservation after this call.
+     */
     void write(byte[] part);
+
+    /**
+     * Sends a part that goes to many clients, and whose memory the caller keeps reserved.
+     *
+     * @param done runs once, when the part was sent or dropped
+     */
+    void writeShared(byte[] part, Runnable done);
 
     void end();
 

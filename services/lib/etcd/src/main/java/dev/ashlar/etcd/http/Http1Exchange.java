@@ -4,6 +4,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
@@ -14,26 +15,41 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
 
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Resource;
+
 /** A request of HTTP/1.1. */
 final class Http1Exchange implements Exchange {
-    /** What an unread answer costs beside its body, so that masses of short ones count, too. */
-    private static final int ANSWER_OVERHEAD_BYTES = 1 << 10;
+    /** A long response is written in slices, since only the end of a write shows that the client still reads. */
+    private static final int SLICE_BYTES = 128 << 10;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
-    private final HeldBytes.Claim heldRequest;
-    private final HeldBytes.Claim heldAnswer;
+    private final Channel channel;
+    private final Inbox inbox;
+    private final Unsent memory;
     private final Promise<Void> gone = Promise.promise();
+    private Account account;
+    private Runnable noRoom = this::abort;
 
-    Http1Exchange(HttpServerRequest request, PortMemory memory) {
-        Channel channel = ((ConnectionBase) request.connection()).channel();
-        this.heldRequest = memory.requests().claim(channel.eventLoop(), () -> abort(channel));
-        this.heldAnswer = memory.answers().claim(channel.eventLoop(), () -> abort(channel));
+    Http1Exchange(HttpServerRequest request, Account anonymous) {
         this.request = request;
+        this.channel = ((ConnectionBase) request.connection()).channel();
+        this.account = anonymous;
+        this.inbox = new Inbox(anonymous, this::abort);
+        this.memory = new Unsent(anonymous, this::abort);
         this.response = request.response().closeHandler(closed -> {
-            heldRequest.set(0);
+            inbox.clear();
             gone.tryComplete();
         });
+    }
+
+    @Override
+    public void charge(Account payer, Runnable refuse) {
+        account = payer;
+        noRoom = refuse;
+        inbox.charge(payer);
+        memory.charge(payer);
     }
 
     @Override
@@ -71,23 +87,27 @@ final class Http1Exchange implements Exchange {
 
     @Override
     public void read(int bytesMax, Consumer<byte[]> whole, Runnable tooLong) {
-        Buffer body = Buffer.buffer();
         request.handler(chunk -> {
-            if (body.length() + chunk.length() > bytesMax) {
-                request.handler(rest -> {}).endHandler(end -> {});
-                response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-                heldRequest.set(0);
-                tooLong.run();
-            } else {
-                body.appendBuffer(chunk);
-                heldRequest.set(body.length());
+            if (inbox.size() + chunk.length() > bytesMax) {
+                refuse(tooLong);
+            } else if (!inbox.add(Unpooled.wrappedBuffer(chunk.getBytes())) || !inbox.settle()) {
+                refuse(noRoom);
             }
         });
-        request.endHandler(end -> {
-                    heldRequest.set(0);
-                    whole.accept(body.getBytes());
-                })
-                .resume();
+        request.endHandler(end -> whole.accept(inbox.take(0, inbox.size()))).resume();
+    }
+
+    private void refuse(Runnable refusal) {
+        dropBody();
+        response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        refusal.run();
+    }
+
+    private void dropBody() {
+        if (!request.isEnded()) {
+            request.handler(rest -> {}).endHandler(end -> {}).resume();
+        }
+        inbox.clear();
     }
 
     private boolean isOver() {
@@ -97,14 +117,21 @@ final class Http1Exchange implements Exchange {
     @Override
     public void answer(int status, String contentType, byte[] body) {
         if (!isOver()) {
-            Future<Void> sent = response.setStatusCode(status)
-                    .putHeader(HttpHeaders.CONTENT_TYPE, contentType)
-                    .end(Buffer.buffer(body));
-            holdUntil(sent, body);
-            // A body that nobody has read would stand before the next request.
-            if (!request.isEnded()) {
-                request.resume();
+            // Short responses are not reserved in advance, so a client that reads none must not pipeline more and more.
+            if (!channel.isWritable() && !account.hasRoom(Resource.RESPONSE_BYTES)) {
+                abort();
+                return;
             }
+            response.setStatusCode(status).putHeader(HttpHeaders.CONTENT_TYPE, contentType);
+            if (body.length <= SLICE_BYTES) {
+                holdUntil(response.end(Buffer.buffer(body)), body.length);
+            } else {
+                response.putHeader(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length));
+                write(body);
+                response.end();
+            }
+            // A body that nobody has read would stand before the next request.
+            dropBody();
         }
     }
 
@@ -117,9 +144,17 @@ final class Http1Exchange implements Exchange {
 
     @Override
     public void write(byte[] part) {
-        if (!isOver()) {
-            holdUntil(response.write(Buffer.buffer(part)), part);
+        for (int from = 0; from < part.length && !isOver(); from += SLICE_BYTES) {
+            int length = Math.min(SLICE_BYTES, part.length - from);
+            holdUntil(response.write(Buffer.buffer(length).appendBytes(part, from, length)), length);
         }
+    }
+
+    /** Netty copies what it cannot send at once, so each client of HTTP/1.1 pays for a copy of its own. */
+    @Override
+    public void writeShared(byte[] part, Runnable done) {
+        write(part);
+        done.run();
     }
 
     @Override
@@ -129,16 +164,19 @@ final class Http1Exchange implements Exchange {
         }
     }
 
-    private void holdUntil(Future<Void> sent, byte[] part) {
+    private void holdUntil(Future<Void> sent, int length) {
         if (!sent.isComplete()) {
-            int bytes = part.length + ANSWER_OVERHEAD_BYTES;
-            heldAnswer.add(bytes);
-            sent.onComplete(ended -> heldAnswer.add(-bytes));
+            int bytes = length + Unsent.PART_OVERHEAD_BYTES;
+            memory.add(bytes);
+            sent.onComplete(ended -> {
+                memory.progressed();
+                memory.remove(bytes);
+            });
         }
     }
 
-    /** Closes the socket at once. The handlers of Vert.x and of TLS would first wait for the client to read. */
-    private static void abort(Channel channel) {
+    /** Closes the socket at once, from any thread. The handlers of Vert.x and of TLS would first wait for the client to read. */
+    private void abort() {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         if (first != null) {
             var unused = first.close();

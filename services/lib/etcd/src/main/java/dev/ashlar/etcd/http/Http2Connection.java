@@ -21,6 +21,8 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 
+import dev.ashlar.common.memory.Budget;
+
 import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
 import static io.netty.handler.codec.http2.Http2Error.FLOW_CONTROL_ERROR;
 import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
@@ -31,10 +33,10 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  * A connection of HTTP/2, behind its preface. Netty's reader parses and checks the frames.
  *
  * <ol>
- *   <li>The client gets new credit for what it has sent at once. {@link PortMemory} limits the memory of requests.
+ *   <li>The connection gets new credit at once, and a stream for what its reader has taken. The {@link Budget} limits the
+ *       memory of requests and responses.
  *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
- *   <li>Nothing is read from a client that does not read. A client with too many streams, or with too many unread answers, is
- *       refused further streams.
+ *   <li>Nothing is read from a client that does not read. A client with too many streams is refused further ones.
  *   <li>Frames of streams that have ended are dropped: the client may have sent them before it knew.
  *   <li>A client that breaks the protocol, or cancels streams in masses, loses the connection.
  * </ol>
@@ -46,7 +48,6 @@ final class Http2Connection extends ByteToMessageDecoder {
     static final int STREAMS_MAX = 10_000;
 
     static final int HEADERS_BYTES_MAX = 16 << 10;
-    static final long UNREAD_BYTES_MAX = 64 << 20;
     /** Time for which a drained connection stays open after its last answer, unless the client closes it. */
     static final long LINGER_MS = 1_000;
 
@@ -55,7 +56,7 @@ final class Http2Connection extends ByteToMessageDecoder {
 
     private final Executor inContext;
     private final Function<String, Origin> origins;
-    private final PortMemory memory;
+    private final Budget budget;
     private final Consumer<Exchange> handler;
     private final DefaultHttp2FrameReader reader =
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
@@ -83,11 +84,10 @@ final class Http2Connection extends ByteToMessageDecoder {
      * @param inContext runs a task at once, in the Vert.x context of the connection
      * @param origins takes the authority of a request
      */
-    Http2Connection(
-            Executor inContext, Function<String, Origin> origins, PortMemory memory, Consumer<Exchange> handler) {
+    Http2Connection(Executor inContext, Function<String, Origin> origins, Budget budget, Consumer<Exchange> handler) {
         this.inContext = inContext;
         this.origins = origins;
-        this.memory = memory;
+        this.budget = budget;
         this.handler = handler;
     }
 
@@ -111,8 +111,8 @@ final class Http2Connection extends ByteToMessageDecoder {
         return outbox;
     }
 
-    PortMemory memory() {
-        return memory;
+    Budget budget() {
+        return budget;
     }
 
     /** Runs a task after the present one, in the Vert.x context of the connection. Any thread. */
@@ -262,7 +262,7 @@ final class Http2Connection extends ByteToMessageDecoder {
         }
 
         private void open(int id, Http2Headers headers, boolean last) {
-            if (isDraining || streams.size() >= STREAMS_MAX || outbox.queuedBytes() > UNREAD_BYTES_MAX) {
+            if (isDraining || streams.size() >= STREAMS_MAX) {
                 lastStream = id;
                 frames.reset(id, REFUSED_STREAM);
             } else if (headers.method() == null || headers.path() == null) {

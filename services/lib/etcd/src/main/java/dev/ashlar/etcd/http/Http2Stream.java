@@ -11,6 +11,9 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Resource;
+
 /** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
 public final class Http2Stream implements Exchange {
     /** Unsent bytes from which the client has too much to read: of this stream, or of its whole connection. */
@@ -18,8 +21,13 @@ public final class Http2Stream implements Exchange {
 
     private static final int CONNECTION_FULL_BYTES = 1 << 20;
 
-    /** Size up to which a part is kept whatever the client has to read: it may tell the outcome of a write. */
-    private static final int SHORT_BYTES = 1 << 10;
+    /** Taken bytes after which the client gets new credit. The rest of the window holds the largest message. */
+    static final int CREDIT_BYTES = Http2Connection.WINDOW_BYTES / 8;
+
+    private static final Runnable NOTHING = () -> {};
+
+    /** A part of the response that waits for the client, and the bytes that it has reserved. */
+    private record Part(byte[] bytes, int reserved, Runnable done) {}
 
     private final Http2Connection connection;
     private final FrameWriter frames;
@@ -27,15 +35,16 @@ public final class Http2Stream implements Exchange {
     private final int id;
     private final Http2Headers headers;
     private final Origin origin;
-    private final HeldBytes.Claim heldRequest;
-    private final HeldBytes.Claim heldAnswer;
-    private final Inbox inbox = new Inbox();
+    private final Inbox inbox;
+    private final Unsent memory;
     private final Promise<Void> gone = Promise.promise();
+    private Account account;
+    private Runnable noRoom = NOTHING;
     private Consumer<Inbox> reader = unread -> {};
     /** Received bytes for which the client has no new credit yet. */
     private int received;
 
-    private final Queue<byte[]> unsent = new ArrayDeque<>(1);
+    private final Queue<Part> unsent = new ArrayDeque<>(1);
     /** How much of the first unsent part has left. */
     private int offset;
 
@@ -54,9 +63,26 @@ public final class Http2Stream implements Exchange {
         this.headers = headers;
         this.origin = origin;
         this.window = window;
-        PortMemory memory = connection.memory();
-        this.heldRequest = memory.requests().claim(connection::later, () -> reset(Http2Error.ENHANCE_YOUR_CALM));
-        this.heldAnswer = memory.answers().claim(connection::later, () -> reset(Http2Error.INTERNAL_ERROR));
+        this.account = connection.budget().anonymous();
+        this.inbox = new Inbox(account, () -> evict(Http2Error.ENHANCE_YOUR_CALM));
+        // With this code the call does not look refused, and etcd's client begins a watch again.
+        this.memory = new Unsent(account, () -> evict(Http2Error.INTERNAL_ERROR));
+    }
+
+    private void evict(Http2Error error) {
+        connection.later(() -> {
+            if (!isClosed) {
+                reset(error);
+            }
+        });
+    }
+
+    @Override
+    public void charge(Account payer, Runnable refuse) {
+        account = payer;
+        noRoom = refuse;
+        inbox.charge(payer);
+        memory.charge(payer);
     }
 
     // ---- The request
@@ -94,7 +120,10 @@ public final class Http2Stream implements Exchange {
         // The inbox keeps the body.
     }
 
-    /** Has the body handed to a reader whenever more of it has come, and at its end. The reader takes what it can use. */
+    /**
+     * Has the body handed to a reader whenever more of it has come, and at its end. The reader takes what it can use.
+     * The client gets new credit only for bytes that were taken, so a reader that pauses calls this method again to resume.
+     */
     public void read(Consumer<Inbox> taker) {
         reader = taker;
         if (!isEnded && (inbox.size() > 0 || inbox.isComplete())) {
@@ -122,19 +151,35 @@ public final class Http2Stream implements Exchange {
         received += length;
         if (last) {
             inbox.complete();
-        } else if (received >= Http2Connection.WINDOW_BYTES / 2) {
-            frames.windowUpdate(id, received);
-            received = 0;
         }
-        if (!isEnded) {
-            inbox.add(data);
+        if (isEnded) {
+            return;
+        }
+        // Short responses are not reserved in advance, so a client that reads none must not ask for more and more.
+        boolean isBackedUp = outbox.queuedBytes() > 0 && !account.hasRoom(Resource.RESPONSE_BYTES);
+        if (!isBackedUp && inbox.add(data)) {
             deliver();
+        } else {
+            refuse();
         }
     }
 
     private void deliver() {
         reader.accept(inbox);
-        heldRequest.set(inbox.capacity());
+        int taken = received - inbox.size();
+        if (!inbox.settle()) {
+            refuse();
+        } else if (taken >= CREDIT_BYTES && !isEnded && !inbox.isComplete()) {
+            frames.windowUpdate(id, taken);
+            received -= taken;
+        }
+    }
+
+    private void refuse() {
+        noRoom.run();
+        if (!isEnded) {
+            reset(Http2Error.ENHANCE_YOUR_CALM);
+        }
     }
 
     // ---- The answer
@@ -164,12 +209,17 @@ public final class Http2Stream implements Exchange {
 
     @Override
     public void write(byte[] part) {
+        write(part, part.length, NOTHING);
+    }
+
+    @Override
+    public void writeShared(byte[] part, Runnable done) {
+        write(part, 0, done);
+    }
+
+    private void write(byte[] part, int ownBytes, Runnable done) {
         if (isEnded || part.length == 0) {
-            return;
-        }
-        if (part.length > SHORT_BYTES && outbox.queuedBytes() > Http2Connection.UNREAD_BYTES_MAX) {
-            // With this code the call does not look refused, and etcd's client begins a watch again.
-            reset(Http2Error.INTERNAL_ERROR);
+            done.run();
             return;
         }
         int sent = 0;
@@ -178,11 +228,15 @@ public final class Http2Stream implements Exchange {
                 sent += more;
             }
             if (sent == part.length) {
+                done.run();
                 return;
             }
             offset = sent;
         }
-        unsent.add(part);
+        // A part stays in memory until its last byte has left.
+        Part waiting = new Part(part, ownBytes + Unsent.PART_OVERHEAD_BYTES, done);
+        memory.add(waiting.reserved());
+        unsent.add(waiting);
         queued(part.length - sent);
         awaitRoom();
     }
@@ -200,9 +254,11 @@ public final class Http2Stream implements Exchange {
     private void queued(long difference) {
         unsentBytes += difference;
         outbox.queued(difference);
-        // A part stays in memory until its last byte has left.
-        long retained = unsent.isEmpty() ? 0 : unsentBytes + offset;
-        heldAnswer.set(retained > SHORT_BYTES ? retained : 0);
+    }
+
+    private void release(Part part) {
+        memory.remove(part.reserved());
+        part.done().run();
     }
 
     private void awaitRoom() {
@@ -213,13 +269,16 @@ public final class Http2Stream implements Exchange {
 
     /** Sends one frame of the unsent parts. */
     void sendFrame() {
-        int length = send(unsent.element(), offset);
+        int length = send(unsent.element().bytes(), offset);
         offset += length;
-        if (offset == unsent.element().length) {
-            unsent.remove();
-            offset = 0;
-        }
         queued(-length);
+        if (length > 0) {
+            memory.progressed();
+        }
+        if (offset == unsent.element().bytes().length) {
+            offset = 0;
+            release(unsent.remove());
+        }
         if (!unsent.isEmpty()) {
             awaitRoom();
         } else if (isEnded) {
@@ -259,7 +318,6 @@ public final class Http2Stream implements Exchange {
         if (!isEnded) {
             isEnded = true;
             inbox.clear();
-            heldRequest.set(0);
             if (unsent.isEmpty()) {
                 finish();
             }
@@ -293,10 +351,11 @@ public final class Http2Stream implements Exchange {
             isClosed = true;
             isEnded = true;
             inbox.clear();
-            unsent.clear();
             queued(-unsentBytes);
+            while (!unsent.isEmpty()) {
+                release(unsent.remove());
+            }
             outbox.forget(this);
-            heldRequest.set(0);
             connection.closed(id);
             gone.complete();
         }

@@ -22,6 +22,8 @@ import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.spi.tls.DefaultSslContextFactory;
 import io.vertx.core.spi.tls.SslContextFactory;
 
+import dev.ashlar.common.memory.Budget;
+
 /**
  * One event loop's part of a port. Vert.x takes every connection for one of HTTP/1.1. A connection that begins with the preface
  * of HTTP/2 is handed to an {@link Http2Connection}.
@@ -34,12 +36,16 @@ public final class HttpPort {
 
     private final HttpServerOptions options;
     private final Consumer<Exchange> handler;
-    private final PortMemory memory;
+    private final Budget budget;
     private final Set<Http2Connection> connections = new HashSet<>();
     private boolean isDraining;
 
     public HttpPort(HttpServerOptions options, PortMemory memory, Consumer<Exchange> handler) {
-        this.memory = memory;
+        this(options, memory.budget(), handler);
+    }
+
+    public HttpPort(HttpServerOptions options, Budget budget, Consumer<Exchange> handler) {
+        this.budget = budget;
         this.options = new HttpServerOptions(options)
                 .setHttp2ClearTextEnabled(false)
                 .setHandle100ContinueAutomatically(true)
@@ -55,7 +61,7 @@ public final class HttpPort {
                     ConnectionBase base = (ConnectionBase) connection;
                     base.channel().pipeline().addBefore(DECODER, null, new Preface(base));
                 })
-                .requestHandler(request -> handler.accept(new Http1Exchange(request, memory)))
+                .requestHandler(request -> handler.accept(new Http1Exchange(request, budget.anonymous())))
                 .listen()
                 .mapEmpty();
     }
@@ -92,7 +98,7 @@ public final class HttpPort {
             Http2Connection connection = new Http2Connection(
                     base.getContext()::dispatch,
                     authority -> Origin.of(address, Optional.ofNullable(base.sslSession()), authority),
-                    memory,
+                    budget,
                     handler);
             if (pipeline.get(IDLE) != null) {
                 pipeline.remove(IDLE);

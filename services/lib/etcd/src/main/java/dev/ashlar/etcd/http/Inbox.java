@@ -4,7 +4,14 @@ import java.util.Arrays;
 
 import io.netty.buffer.ByteBuf;
 
-/** The bytes of a request's body that have come and were not taken yet. */
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+
+/**
+ * The bytes of a request's body that have come and were not taken yet. Their memory is reserved before the buffer grows. A
+ * message that comes in one frame and is taken at once costs no lock.
+ */
 public final class Inbox {
     private static final byte[] NONE = {};
 
@@ -13,7 +20,26 @@ public final class Inbox {
     private int to;
     private boolean isComplete;
 
-    Inbox() {}
+    private final Runnable evict;
+    private Reservation held;
+
+    /** @param evict ends the request of a client that has stopped sending; any thread calls it */
+    Inbox(Account account, Runnable evict) {
+        this.held = account.empty(Resource.REQUEST_BYTES);
+        this.evict = evict;
+    }
+
+    /** Moves the memory to another account. */
+    void charge(Account account) {
+        long amount = held.amount();
+        Reservation before = held;
+        held = account.empty(Resource.REQUEST_BYTES);
+        if (amount > 0) {
+            before.close();
+            held.resize(amount);
+            held.evictWhenStalled(evict);
+        }
+    }
 
     public int size() {
         return to - from;
@@ -43,29 +69,55 @@ public final class Inbox {
         return taken;
     }
 
-    void add(ByteBuf data) {
+    /** Returns false when the budget has no room for the data. */
+    boolean add(ByteBuf data) {
         int length = data.readableBytes();
         if (length > bytes.length - to) {
-            bytes = Arrays.copyOfRange(bytes, from, to + Math.max(length, size()));
+            int capacity = size() + Math.max(length, size());
+            if (capacity > FrameWriter.PAYLOAD_BYTES_MAX && !hold(capacity)) {
+                return false;
+            }
+            bytes = Arrays.copyOfRange(bytes, from, from + capacity);
             to -= from;
             from = 0;
         }
         data.readBytes(bytes, to, length);
         to += length;
+        if (held.amount() > 0) {
+            held.progressed();
+        }
+        return true;
+    }
+
+    /** Reserves what the reader has left in the buffer. Returns false when the budget has no room for it. */
+    boolean settle() {
+        return hold(bytes.length);
+    }
+
+    private boolean hold(long capacity) {
+        long before = held.amount();
+        if (capacity > before && !held.tryGrow(capacity - before)) {
+            return false;
+        }
+        if (capacity < before) {
+            held.resize(capacity);
+        }
+        if (before == 0 && capacity > 0) {
+            held.evictWhenStalled(evict);
+        } else if (before > 0 && capacity == 0) {
+            held.keep();
+        }
+        return true;
     }
 
     void complete() {
         isComplete = true;
     }
 
-    /** The memory that the bytes take. */
-    int capacity() {
-        return bytes.length;
-    }
-
     void clear() {
         bytes = NONE;
         from = 0;
         to = 0;
+        hold(0);
     }
 }

@@ -25,6 +25,13 @@ public final class Load {
     /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */
     static final int REQUESTS_PER_S = 5_000;
 
+    /** A request exists as a message and as a command. */
+    private static final int REQUEST_COPIES = 2;
+    /** A waiter keeps its request, its own key, and the key before it in a request and in a watch. */
+    private static final int WAITER_COPIES = 4;
+
+    private static final int WAITER_BYTES = 2 << 10;
+
     private final Budget budget;
     private final Account account;
     private final Load strangers;
@@ -105,11 +112,20 @@ public final class Load {
         keepAliveRate.limit(requestsPerS == 0 ? 0 : Math.max(requestsPerS, REQUESTS_PER_S));
     }
 
-    /** Begins a request that waits for nobody. Returns what ends it. */
+    /** Begins a request that waits for nobody, by the size of its message. Returns what ends it. */
     public Runnable request(long size) {
+        return begin(Resource.REQUESTS, Resource.REQUEST_BYTES, REQUEST_COPIES * size);
+    }
+
+    /** Begins a request that waits for other clients, such as Lock, by the size of its message. Returns what ends it. */
+    public Runnable waiter(long size) {
+        return begin(Resource.STREAMS, Resource.SESSION_BYTES, WAITER_BYTES + WAITER_COPIES * size);
+    }
+
+    private Runnable begin(Resource counted, Resource memory, long size) {
         check(rate.take(System.nanoTime()));
-        Reservation request = take(Resource.REQUESTS, 1);
-        Reservation bytes = account.empty(Resource.REQUEST_BYTES);
+        Reservation request = take(counted, 1);
+        Reservation bytes = account.empty(memory);
         if (!bytes.tryGrow(size)) {
             request.close();
             check(false);
@@ -121,7 +137,7 @@ public final class Load {
         };
     }
 
-    /** Begins a stream, or a request that waits for other clients. Returns what ends it. */
+    /** Begins a stream. Returns what ends it. */
     public Runnable stream() {
         return stream(rate);
     }

@@ -20,6 +20,8 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 
+import dev.ashlar.common.memory.Budget;
+
 /** Client of an {@link Http2Connection} in memory. Netty writes and reads its frames, and the test chooses each of them. */
 final class FrameClient {
     final List<Http2Stream> streams = new ArrayList<>();
@@ -34,11 +36,11 @@ final class FrameClient {
     private final DefaultHttp2FrameWriter writer = new DefaultHttp2FrameWriter();
     private final DefaultHttp2FrameReader reader = new DefaultHttp2FrameReader();
 
-    FrameClient(PortMemory memory) {
+    FrameClient(Budget budget) {
         connection = new Http2Connection(
                 Runnable::run,
                 authority -> Origin.of("127.0.0.1", Optional.empty(), authority),
-                memory,
+                budget,
                 stream -> streams.add((Http2Stream) stream));
         server = new EmbeddedChannel(connection);
         received();

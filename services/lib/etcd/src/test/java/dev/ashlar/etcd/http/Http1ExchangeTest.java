@@ -7,25 +7,37 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Requests of HTTP/1.1 over sockets. The path of a request is the length of its answer. */
+@Timeout(120)
 class Http1ExchangeTest {
-    private static final int HEAP_BYTES = 96 << 20;
-    /** Sizes of which one fits its limit, and two do not. Both are more than the buffers of a socket take. */
-    private static final int BODY_BYTES = HEAP_BYTES / 7;
+    private static final int POOL_BYTES = 32 << 20;
+    /** Sizes of which one fits its pool, and two do not. Both are more than the buffers of a socket take. */
+    private static final int BODY_BYTES = POOL_BYTES / 2;
 
-    private static final int ANSWER_BYTES = HEAP_BYTES / 4;
+    private static final int ANSWER_BYTES = POOL_BYTES * 3 / 4;
 
+    private final Budget budget = new Budget(
+            new Budget.Sizes(POOL_BYTES, POOL_BYTES * 3 / 2, POOL_BYTES, 100),
+            Duration.ofSeconds(1),
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
     private final Vertx vertx = Vertx.vertx();
     private final List<Socket> sockets = new ArrayList<>();
     private int port;
@@ -35,10 +47,7 @@ class Http1ExchangeTest {
         try (ServerSocket free = new ServerSocket(0)) {
             port = free.getLocalPort();
         }
-        new HttpPort(
-                        new HttpServerOptions().setHost("127.0.0.1").setPort(port),
-                        new PortMemory(HEAP_BYTES),
-                        this::serve)
+        new HttpPort(new HttpServerOptions().setHost("127.0.0.1").setPort(port), budget, this::serve)
                 .open(vertx)
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -47,6 +56,7 @@ class Http1ExchangeTest {
 
     private void serve(Exchange exchange) {
         int length = Integer.parseInt(exchange.path().substring(1));
+        exchange.charge(budget.account(1), () -> exchange.answer(429, "text/plain", new byte[0]));
         exchange.read(BODY_BYTES, body -> exchange.answer(200, "text/plain", new byte[length]), () -> {});
     }
 
@@ -77,15 +87,26 @@ class Http1ExchangeTest {
     }
 
     @Test
-    void theOldestIncompleteBodyMakesRoom() throws IOException {
-        Socket first = post(1, BODY_BYTES, "");
-        first.getOutputStream().write(new byte[BODY_BYTES - 1]);
+    void aBodyWithoutRoomIsRefused() throws IOException {
+        budget.account(1).empty(Resource.REQUEST_BYTES).resize(2 * POOL_BYTES);
 
-        Socket second = post(1, BODY_BYTES, "");
-        second.getOutputStream().write(new byte[BODY_BYTES]);
+        Socket socket = post(1, 1, "");
+        socket.getOutputStream().write(0);
 
-        assertThat(status(second)).isEqualTo("HTTP/1.1 200");
-        assertThat(isClosed(first)).isTrue();
+        assertThat(status(socket)).isEqualTo("HTTP/1.1 429");
+    }
+
+    @Test
+    void aClientThatStopsSendingIsEvictedWhenOthersNeedTheRoom() throws IOException {
+        Socket stalled = post(1, BODY_BYTES, "");
+        stalled.getOutputStream().write(0);
+        while (budget.reserved(Resource.REQUEST_BYTES) == 0) {
+            Thread.onSpinWait();
+        }
+
+        budget.account(2).empty(Resource.REQUEST_BYTES).resize(2 * POOL_BYTES);
+
+        assertThat(isClosed(stalled)).isTrue();
     }
 
     private static boolean isClosed(Socket socket) throws IOException {
@@ -97,14 +118,16 @@ class Http1ExchangeTest {
     }
 
     @Test
-    void theOldestUnreadAnswerMakesRoom() throws IOException {
-        Socket first = post(ANSWER_BYTES, 0, "");
-        assertThat(status(first)).isEqualTo("HTTP/1.1 200");
+    void aClientThatStopsReadingIsEvictedWhenOthersNeedTheRoom() throws IOException {
+        Socket stalled = post(ANSWER_BYTES, 0, "");
+        assertThat(status(stalled)).isEqualTo("HTTP/1.1 200");
+        while (budget.reserved(Resource.RESPONSE_BYTES) < POOL_BYTES / 4) {
+            Thread.onSpinWait();
+        }
 
-        Socket second = post(ANSWER_BYTES, 0, "");
+        budget.account(2).reserve(Resource.RESPONSE_BYTES, POOL_BYTES, 60_000).join();
 
-        assertThat(second.getInputStream().readNBytes(ANSWER_BYTES).length).isEqualTo(ANSWER_BYTES);
-        assertThat(first.getInputStream().readNBytes(ANSWER_BYTES).length).isLessThan(ANSWER_BYTES);
+        assertThat(stalled.getInputStream().readNBytes(ANSWER_BYTES).length).isLessThan(ANSWER_BYTES);
     }
 
     @Test
@@ -116,6 +139,10 @@ class Http1ExchangeTest {
         first.getOutputStream().write("GET /1 HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
 
         assertThat(status(first)).isEqualTo("HTTP/1.1 200");
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isZero();
+        while (budget.reserved(Resource.RESPONSE_BYTES) > 0) {
+            Thread.onSpinWait();
+        }
     }
 
     /** Sends the body, and reads the answer to its end. */

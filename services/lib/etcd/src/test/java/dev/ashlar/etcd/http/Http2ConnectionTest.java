@@ -1,8 +1,10 @@
 package dev.ashlar.etcd.http;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -11,15 +13,20 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.net.HostAndPort;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class Http2ConnectionTest {
-    private static final int HEAP_BYTES = 288 << 20;
+    private static final int POOL_BYTES = 8 << 20;
+    private static final Budget.Sizes SIZES = new Budget.Sizes(POOL_BYTES, POOL_BYTES, POOL_BYTES, 100);
     private static final int FIRST_WINDOW = 65_535;
     private static final HeaderBlock TRAILERS = HeaderBlock.of("status", "done");
 
-    private final PortMemory memory = new PortMemory(HEAP_BYTES);
-    private final FrameClient client = new FrameClient(memory);
+    private final Budget budget = new Budget(SIZES);
+    private final FrameClient client = new FrameClient(budget);
     private final Random random = new Random(1);
 
     private byte[] bytes(int length) {
@@ -155,8 +162,9 @@ class Http2ConnectionTest {
         client.headers(1, FrameClient.request(), false).send();
         client.streams.getFirst().read(body -> body.take(body.size(), 0));
 
+        String credit = "1 window " + Http2Stream.CREDIT_BYTES;
         assertThat(client.data(1, bytes(half), 0, false).send().received())
-                .containsExactly("0 window " + half, "1 window " + half);
+                .containsExactly(credit, credit, credit, "0 window " + half, credit);
 
         client.streams.getFirst().end(TRAILERS);
         assertThat(client.data(1, bytes(half), 0, false).send().received())
@@ -176,6 +184,7 @@ class Http2ConnectionTest {
         assertThat(stream.gone().isComplete()).isTrue();
         assertThat(client.received()).containsExactly("pong 7");
         assertThat(client.connection.outbox().queuedBytes()).isZero();
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isZero();
     }
 
     @Test
@@ -220,16 +229,27 @@ class Http2ConnectionTest {
     }
 
     @Test
-    void aClientWithTooManyUnreadAnswersGetsOnlyShortOnesAndNoMoreStreams() {
-        List<Http2Stream> streams = List.of(client.open(1), client.open(3), client.open(5));
-        streams.getFirst().write(new byte[(int) Http2Connection.UNREAD_BYTES_MAX + 2 * FIRST_WINDOW]);
+    void aClientThatHasFilledTheBudgetKeepsItsResponsesAndGetsNoMore() {
+        List<Http2Stream> streams = List.of(client.open(1), client.open(3));
+        streams.getFirst().write(new byte[POOL_BYTES]);
+        streams.getLast().write(bytes(100_000));
         client.received();
 
-        streams.get(1).write(bytes(100_000));
-        streams.get(2).write(bytes(100));
-
         assertThat(client.headers(7, FrameClient.request(), true).send().received())
-                .containsExactly("3 reset INTERNAL_ERROR", "7 reset REFUSED_STREAM");
+                .containsExactly("7 reset ENHANCE_YOUR_CALM");
+        assertThat(streams).noneMatch(stream -> stream.gone().isComplete());
+        assertThat(new FrameClient(budget).open(1).gone().isComplete()).isFalse();
+    }
+
+    @Test
+    void aReaderThatPausesHoldsBackTheCreditOfItsStream() {
+        client.headers(1, FrameClient.request(), false).send();
+        assertThat(client.data(1, bytes(1 << 20), 0, false).send().received()).isEmpty();
+
+        client.streams.getFirst().read(body -> body.take(body.size(), 0));
+
+        assertThat(client.received()).containsExactly("1 window " + (1 << 20));
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isZero();
     }
 
     @Test
@@ -246,50 +266,66 @@ class Http2ConnectionTest {
     }
 
     @Test
-    void theOldestIncompleteMessagesOfAnyConnectionMakeRoom() {
-        FrameClient other = new FrameClient(memory);
-        other.headers(1, FrameClient.request(), false)
-                .data(1, bytes(1), 0, false)
-                .send();
-        byte[] part = new byte[1 << 20];
-
-        for (int id = 1; id <= 2 * (HEAP_BYTES / 6) / part.length; id += 2) {
-            client.headers(id, FrameClient.request(), false)
-                    .data(id, part, 0, false)
-                    .send();
+    void aBodyWithoutRoomIsRefusedAndTheOthersStay() {
+        for (int id = 1; id <= 15; id += 2) {
+            client.headers(id, FrameClient.request(), false).send();
+            Http2Stream stream = client.streams.getLast();
+            stream.charge(budget.account(1), () -> stream.end(TRAILERS));
+            client.data(id, new byte[1 << 20], 0, false).send();
         }
 
-        assertThat(other.received()).containsExactly("1 reset ENHANCE_YOUR_CALM");
-        assertThat(client.streams.getLast().gone().isComplete()).isFalse();
-    }
-
-    @Test
-    void theOldestUnreadAnswersOfAnyConnectionMakeRoom() {
-        FrameClient other = new FrameClient(memory);
-        byte[] answer = new byte[HEAP_BYTES / 5];
-        other.open(1).write(answer);
-        other.open(3).write(bytes(100));
-        other.received();
-
-        client.open(1).write(answer);
-
-        assertThat(other.received()).containsExactly("1 reset INTERNAL_ERROR");
-        assertThat(other.connection.outbox().queuedBytes())
-                .as("the short answer")
-                .isEqualTo(100);
+        assertThat(client.received()).contains("15 status=done end");
         assertThat(client.streams.getFirst().gone().isComplete()).isFalse();
+        assertThat(budget.account(1).reserved(Resource.REQUEST_BYTES)).isBetween(4L << 20, 7L << 20);
+        var unused = client.server.close();
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isZero();
     }
 
     @Test
-    void anAnswerCountsWholeUntilItsLastByteHasLeft() {
-        FrameClient other = new FrameClient(memory);
-        byte[] answer = new byte[HEAP_BYTES / 5];
-        other.streamWindows(answer.length - 1).send().open(1).write(answer);
-        other.window(0, answer.length).send().received();
+    void clientsThatStallAreEvictedWhenOthersNeedTheRoom() {
+        List<Runnable> checks = new ArrayList<>();
+        Budget quick = new Budget(SIZES, Duration.ZERO, checks::add);
+        FrameClient stalled = new FrameClient(quick);
+        stalled.open(1).write(new byte[POOL_BYTES / 2]);
+        stalled.headers(3, FrameClient.request(), false)
+                .data(3, new byte[POOL_BYTES / 4], 0, false)
+                .send()
+                .received();
 
-        client.open(1).write(answer);
+        for (Resource resource : List.of(Resource.RESPONSE_BYTES, Resource.REQUEST_BYTES)) {
+            CompletableFuture<Reservation> waiter = quick.account(1).reserve(resource, POOL_BYTES * 3 / 4, 60_000);
+            checks.removeLast().run();
+            stalled.server.runPendingTasks();
+            assertThat(waiter).isCompleted();
+        }
 
-        assertThat(other.received()).containsExactly("1 reset INTERNAL_ERROR");
+        assertThat(stalled.received()).containsExactly("1 reset INTERNAL_ERROR", "3 reset ENHANCE_YOUR_CALM");
+    }
+
+    @Test
+    void aResponseCountsWholeUntilItsLastByteHasLeft() {
+        byte[] answer = new byte[1 << 20];
+        client.streamWindows(answer.length - 1).send().open(1).write(answer);
+        client.window(0, answer.length).send().received();
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isGreaterThanOrEqualTo(answer.length);
+
+        client.window(1, 1).send().received();
+
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isZero();
+    }
+
+    @Test
+    void aSharedPartIsNotCountedAndIsGivenBackWhenSentOrDropped() {
+        byte[] part = new byte[1 << 20];
+        AtomicInteger done = new AtomicInteger();
+        client.open(1).writeShared(part, done::incrementAndGet);
+        client.open(3).writeShared(part, done::incrementAndGet);
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isEqualTo(2 * Unsent.PART_OVERHEAD_BYTES);
+        assertThat(done).hasValue(0);
+
+        client.cancel(1).window(0, 2 << 20).window(3, 1 << 20).send().received();
+
+        assertThat(done).hasValue(2);
     }
 
     @Test
@@ -310,7 +346,7 @@ class Http2ConnectionTest {
     void aBreachOfTheProtocolCostsTheConnection() {
         assertThat(client.data(9, bytes(1), 0, true).send().received())
                 .containsExactly("go away after 0 PROTOCOL_ERROR");
-        assertThat(new FrameClient(memory).window(0, Integer.MAX_VALUE).send().received())
+        assertThat(new FrameClient(budget).window(0, Integer.MAX_VALUE).send().received())
                 .containsExactly("go away after 0 FLOW_CONTROL_ERROR");
     }
 
@@ -318,7 +354,7 @@ class Http2ConnectionTest {
     @Test
     void damagedFramesGetValidAnswers() {
         for (int round = 0; round < 2_000; round++) {
-            FrameClient damaged = new FrameClient(memory);
+            FrameClient damaged = new FrameClient(budget);
             byte[] wire = damaged.streamWindows(100)
                     .headers(1, FrameClient.request(), false)
                     .data(1, bytes(20), 3, false)

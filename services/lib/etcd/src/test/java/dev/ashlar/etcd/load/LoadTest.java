@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
@@ -18,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class LoadTest {
     private static final int MANY = 100_000;
 
-    private final Load store = Load.ofStore(new Budget(Budget.Sizes.ofHeap(176 << 20)));
+    private final Load store = Load.ofStore(new Budget(Budget.Sizes.ofHeap(368 << 20)));
     private final Load greedy = store.ofKeyspace(1);
     private final Load other = store.ofKeyspace(2);
 
@@ -80,12 +81,23 @@ class LoadTest {
     @Test
     void largeRequestsHaveALimitOfTheirOwn() {
         List<Runnable> begun = fill(() -> greedy.request(1 << 20));
-        assertThat(begun).hasSize(15);
+        assertThat(begun).hasSize(16);
 
         begun.getFirst().run();
 
         greedy.request(1 << 20);
         assertThatThrownBy(() -> greedy.request(1 << 20)).isInstanceOf(EtcdException.class);
+    }
+
+    @Test
+    void waitersAreLimitedByTheirBytes() {
+        List<Runnable> waiting = fill(() -> greedy.waiter(1 << 20));
+
+        assertThat(waiting).hasSizeBetween(2, 8);
+        other.waiter(100).run();
+        greedy.request(1 << 20).run();
+        waiting.forEach(Runnable::run);
+        assertThat(greedy.account().reserved(Resource.SESSION_BYTES)).isZero();
     }
 
     @Test
