@@ -1,6 +1,6 @@
 # Native executables, images, manifests and the chart: included by the Makefile.
 
-REGISTRY ?= $(or $(shell sed -n 's/^  registry: //p' gitops/parameters/parameters.yaml 2>/dev/null),registry.example)
+REGISTRY ?= $(or $(shell . bin/manifests.sh && yaml_first gitops/parameters/parameters.yaml registry),registry.example)
 REVISION := $(shell sed -n 's:.*<revision>\(.*\)</revision>.*:\1:p' pom.xml)
 TAG ?= $(REVISION)
 PLAIN_HTTP ?= false
@@ -17,7 +17,7 @@ NATIVE_LEVEL ?=
 NATIVE_ARGS ?=
 
 # What stands before `store` in the image's name: ashlar/, or ashlar- where a registry takes one name behind the user's (Docker Hub).
-IMAGE_PREFIX ?= $(or $(shell sed -n 's/^ *image: *\(.*\)store:.*/\1/p' gitops/overlays/rolling/store/version.yaml 2>/dev/null),ashlar/)
+IMAGE_PREFIX ?= $(or $(shell . bin/manifests.sh && yaml_values gitops/overlays/rolling/store/version.yaml image store: | sed 's/store:.*//'),ashlar/)
 
 # Quarkus takes a host (and port) as registry; what stands behind it belongs to the group.
 REGISTRY_HOST = $(firstword $(subst /, ,$(REGISTRY)))
@@ -63,13 +63,19 @@ else
 	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(IMAGE_ARGS) -Dquarkus.jib.platforms=$(PLATFORMS)
 endif
 	@echo "Pushed $(REGISTRY)/$(IMAGE_PREFIX)store:$(TAG) and $(REGISTRY)/$(IMAGE_PREFIX)coordinator:$(TAG)"
+	$(if $(and $(filter images,$(MAKECMDGOALS)),$(filter file,$(origin TAG))),@bin/first-version $(TAG))
 
 # For one platform, since a container engine takes no index of images.
 KIND ?= kind
-# Build both images with Docker or Podman, and load them into the nodes of kind (KIND_CLUSTER_NAME)
+ENGINE ?= $(if $(shell command -v docker),docker,podman)
+# Build both images with Docker or Podman, and load them into the nodes of kind (KIND_CLUSTER_NAME, ENGINE).
+# They go as an archive: `kind load docker-image` runs the program docker, whichever engine has the nodes.
 kind-images: jdk
-	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM)
-	for service in store coordinator; do $(KIND) load docker-image $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) || exit; done
+	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM) \
+	  -Dquarkus.jib.docker-executable-name=$(ENGINE)
+	mkdir -p target && for service in store coordinator; do rm -f target/kind-image.tar && \
+	  $(ENGINE) save -o target/kind-image.tar $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) && \
+	  $(KIND) load image-archive target/kind-image.tar || exit; done
 
 CHART := target/dist/ashlar-chart-$(REVISION).tgz
 

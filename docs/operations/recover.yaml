@@ -17,6 +17,7 @@ metadata:
   name: recover
 spec:
   restartPolicy: Never
+  enableServiceLinks: false
   serviceAccountName: store # for its pull secrets
   automountServiceAccountToken: false
   securityContext:
@@ -27,7 +28,7 @@ spec:
     seccompProfile: {type: RuntimeDefault}
   containers:
     - name: recover
-      image: registry.example/ashlar/store:0.1.0
+      image: registry.example/ashlar/store:0.2.0
       args: [recover, --from, /data, /backup/recovered.backup]
       securityContext:
         allowPrivilegeEscalation: false

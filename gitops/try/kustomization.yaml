@@ -5,5 +5,9 @@ resources:
   - namespace.yaml
   - ../overlays/rolling/coordinator
   - store
+# The version of this checkout, which `make kind-images` and `make publish` build.
+images:
+  - {name: registry.example/ashlar/coordinator, newTag: 0.2.0}
+  - {name: registry.example/ashlar/store, newTag: 0.2.0}
 components:
   - ../components/open

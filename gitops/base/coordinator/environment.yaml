@@ -1,3 +1,5 @@
+# Each keyspace is a Service, which would add eight variables to the pod.
+- {op: add, path: /spec/template/spec/enableServiceLinks, value: false}
 # Kubernetes expands $(NAME) only of variables that stand before, and the generated list is sorted: these come last.
 - op: add
   path: /spec/template/spec/containers/0/env/-

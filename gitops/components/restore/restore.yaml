@@ -19,6 +19,7 @@ spec:
         app.kubernetes.io/name: store-backup
     spec:
       restartPolicy: Never
+      enableServiceLinks: false
       serviceAccountName: store # for its pull secrets
       automountServiceAccountToken: false
       securityContext:

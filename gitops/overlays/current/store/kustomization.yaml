@@ -1,6 +1,11 @@
 # The environment that runs: rolling, partitioned, stopped or recovery. `make switch TO=partitioned` changes it here and in the other service.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
+# Objects that components add without a namespace get the namespace of the StatefulSet.
+replacements:
+  - source: {kind: StatefulSet, name: store, fieldPath: metadata.namespace}
+    targets: [{select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}]
+# Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see gitops/README.md.
 resources:
   - ../../rolling/store
 components:

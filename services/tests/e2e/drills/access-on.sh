@@ -1,11 +1,11 @@
 # Tokens go on in a cluster that serves, in two roll-outs (auth/prepare, then auth): no request fails. TLS goes on with a stop
 # (environment `stopped`, then back with tls): all data is there. Both go off again with another stop.
-[ -f "$(deployed)/gitops/overlays/$ENVIRONMENT/store/rollout.yaml" ] || die "run this drill with ENVIRONMENT=partitioned: its backup needs a token and the authority, too"
+[ -f "$(rollout_file store)" ] || die "run this drill with ENVIRONMENT=partitioned: its backup needs a token and the authority, too"
 client_up
 plain=$(head_commit)
 components() { # NAME...: these at the end of the list of both overlays, none of the others, not yet committed
   local name service
-  sed -i '\#components/auth#d; \#components/tls#d' "$(deployed)/gitops/overlays/$ENVIRONMENT"/{store,coordinator}/kustomization.yaml
+  sed -i '\#components/auth#d; \#components/tls#d' "$(deployed)/gitops/overlays/current"/{store,coordinator}/kustomization.yaml
   for service in store coordinator; do
     for name in "$@"; do add_component "$service" "$name"; done
   done

@@ -10,8 +10,8 @@ if [ -z "${S3_URL:-}" ]; then
 fi
 kn create secret generic ashlar-s3 --from-literal=ASHLAR_S3_URL="$S3_URL" --from-literal=AWS_ACCESS_KEY_ID="$S3_KEY_ID" \
   --from-literal=AWS_SECRET_ACCESS_KEY="$S3_SECRET" --dry-run=client -o yaml | k apply -f - > /dev/null
-sed -i 's|^  - ../../../components/backup$|&\n  - ../../../components/backup/s3|' "$(deployed)/gitops/overlays/$ENVIRONMENT/store/kustomization.yaml"
-sed -i 's|^  - ../../../components/restore$|&\n  - ../../../components/restore/s3|' "$(deployed)/gitops/overlays/recovery/store/kustomization.yaml"
+add_component store backup/s3
+add_component store restore/s3
 push "Backups to S3"
 wait_services
 for i in 1 2 3 4 5; do put "$(service_url)" "s3/$i" "value $i"; done

@@ -1,6 +1,6 @@
 # Pushes that cannot be right, and one while Argo CD is away: each is told where it is looked for, and at most one pod of a set
 # is away.
-[ -f "$(deployed)/gitops/overlays/$ENVIRONMENT/store/rollout.yaml" ] || die "environment $ENVIRONMENT has no partition: run this drill with ENVIRONMENT=partitioned"
+[ -f "$(rollout_file store)" ] || die "environment $ENVIRONMENT has no partition: run this drill with ENVIRONMENT=partitioned"
 client_up
 base=$(head_commit)
 untouched() { [ "$(pods_and_restarts)" = "$before" ] || die "$1 touched a pod"; }

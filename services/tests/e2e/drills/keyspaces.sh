@@ -10,10 +10,10 @@ count() { # HOST NUMBER: the keyspace of that host has so many keys that begin w
 }
 
 mkdir -p "$(deployed)/bin"
-cp bin/keyspace "$(deployed)/bin/"
-"$(deployed)/bin/keyspace" team-a 64MiB > /dev/null
+cp bin/keyspace bin/manifests.sh "$(deployed)/bin/"
 add_component store etcd
 add_component store keyspaces
+"$(deployed)/bin/keyspace" team-a 64MiB > /dev/null
 began=$(now_ms)
 push "An etcd for team A"
 wait_services

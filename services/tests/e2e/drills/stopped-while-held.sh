@@ -1,6 +1,6 @@
 # A canary waits for a store that is down, and somebody stops the whole cluster: every pod ends at once. The release is taken back, and the
 # cluster starts again on the version of before, with all data.
-[ -f "$(deployed)/gitops/overlays/$ENVIRONMENT/store/rollout.yaml" ] || die "environment $ENVIRONMENT has no partition: run this drill with ENVIRONMENT=partitioned"
+[ -f "$(rollout_file store)" ] || die "environment $ENVIRONMENT has no partition: run this drill with ENVIRONMENT=partitioned"
 client_up
 put "$(service_url)" drill/stopped kept
 old=$(current_version store) new=$old-stopped

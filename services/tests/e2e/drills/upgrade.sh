@@ -13,6 +13,8 @@ ka delete applications.argoproj.io ashlar store coordinator > /dev/null
 delete_namespace
 rm -r "$(deployed)/gitops"
 cp -r target/released/gitops "$(deployed)/"
+# An installation that began on `partitioned` of an earlier release stays with that folder.
+[ "$ENVIRONMENT" = rolling ] || stated=overlays/$ENVIRONMENT strategies=overlays
 parameter registry "$REGISTRY"
 parameter repoURL "$GIT_URL"
 parameter environment "$ENVIRONMENT"

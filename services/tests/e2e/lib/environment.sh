@@ -3,6 +3,7 @@
 # the overlay that is deployed; partitioned wants nodes with zones, and has a partition
 ENVIRONMENT=${ENVIRONMENT:-rolling}
 repository=$(pwd)
+built_version=$(sed -n 's:.*<revision>\(.*\)</revision>.*:\1:p' pom.xml)
 TEST_TOOLS=${TEST_TOOLS:-}
 namespace=ashlar
 own_cluster='' own_argocd=''
@@ -77,7 +78,7 @@ images_up() {
   image_mode=$([ -n "${NATIVE:-}" ] && echo native || echo JVM)
   [ "${IMAGES:-build}" != ready ] || return 0
   local began=$SECONDS
-  make -s images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" NATIVE="${NATIVE:-}" \
+  make -s images TAG="$built_version" REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" NATIVE="${NATIVE:-}" \
     ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} ${BASE_NATIVE_IMAGE:+BASE_NATIVE_IMAGE="$BASE_NATIVE_IMAGE"}
   say "images built and pushed ($image_mode) in $((SECONDS - began)) s"
 }

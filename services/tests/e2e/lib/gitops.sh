@@ -2,6 +2,13 @@
 
 deployed() { echo "$work/deployed"; }
 
+# Where version and replicas are stated, and where `partitioned` and `recovery` are. The drill upgrade changes both.
+stated=overlays/rolling strategies=environments
+folder_of() { case $1 in rolling | stopped) echo "overlays/$1" ;; *) echo "$strategies/$1" ;; esac; } # ENVIRONMENT
+
+# rollout_file SERVICE: it exists where the environment has a partition
+rollout_file() { echo "$(deployed)/gitops/$(folder_of "$ENVIRONMENT")/$1/rollout.yaml"; }
+
 push() { # MESSAGE: commits what was changed in the deployed repository and pushes it
   git -C "$(deployed)" add -A
   git -C "$(deployed)" commit -q -m "$1"
@@ -25,6 +32,8 @@ deploy_up() {
   cp -r gitops "$(deployed)/"
   parameter registry "$REGISTRY"
   parameter repoURL "$GIT_URL"
+  set_version store "$built_version"
+  set_version coordinator "$built_version"
   follow "$ENVIRONMENT"
   without_tokens
   push "Deploy $(git rev-parse --short HEAD)" || die "nothing to push to $GIT_PUSH_URL"
@@ -33,7 +42,14 @@ deploy_up() {
 }
 
 # follow ENVIRONMENT: as `make switch` edits it; in the deployed repository, not yet committed
-follow() { sed -i "s|^  - ../../[^/.]*/|  - ../../$1/|" "$(deployed)"/gitops/overlays/current/*/kustomization.yaml; }
+follow() {
+  local service path
+  path=$(folder_of "$1")
+  case $path in overlays/*) path=../../$1 ;; *) path=../../../$path ;; esac
+  for service in coordinator store; do
+    sed -i "s|^  - \.\./.*/$service\$|  - $path/$service|" "$(deployed)/gitops/overlays/current/$service/kustomization.yaml"
+  done
+}
 
 # Drills that need tokens bring them (access-on).
 without_tokens() { sed -i 's|components/auth$|components/open|' "$(deployed)"/gitops/overlays/current/*/kustomization.yaml; }
@@ -57,28 +73,27 @@ delete_namespace() {
 
 # set_version SERVICE TAG: in the deployed repository, not yet committed
 set_version() {
-  sed -i "s|\(image: ashlar/$1\):.*|\1:$2|" "$(deployed)/gitops/overlays/$ENVIRONMENT/$1/version.yaml"
+  sed -i "s|\(image: ashlar/$1\):.*|\1:$2|" "$(deployed)/gitops/$stated/$1/version.yaml"
 }
 
 current_version() {
-  sed -n "s|.*image: ashlar/$1:||p" "$(deployed)/gitops/overlays/$ENVIRONMENT/$1/version.yaml"
+  sed -n "s|.*image: ashlar/$1:||p" "$(deployed)/gitops/$stated/$1/version.yaml"
 }
 
 # set_partition SERVICE N: pods with ordinal N and above are updated; in the deployed repository, not yet committed
 set_partition() {
   local file
-  file=$(deployed)/gitops/overlays/$ENVIRONMENT/$1/rollout.yaml
+  file=$(rollout_file "$1")
   [ -f "$file" ] || die "environment $ENVIRONMENT has no rollout.yaml: run this drill with ENVIRONMENT=partitioned"
   sed -i "s|partition: .*|partition: $2|" "$file"
 }
 
-# add_component SERVICE NAME: to its overlay, in the deployed repository, not yet committed; one that is there stays
+# add_component SERVICE NAME: to overlays/current, in the deployed repository, not yet committed; one that is in use stays
 add_component() {
   local file
-  file=$(deployed)/gitops/overlays/$ENVIRONMENT/$1/kustomization.yaml
-  grep -q "/components/$2\$" "$file" && return 0
-  grep -q '^components:' "$file" || sed -i 's|^patches:|components:\n&|' "$file"
-  sed -i "s|^patches:|  - ../../../components/$2\n&|" "$file"
+  file=$(deployed)/gitops/overlays/current/$1/kustomization.yaml
+  grep -q "/components/$2\$" "$file" "$(deployed)/gitops/$(folder_of "$ENVIRONMENT")/$1/kustomization.yaml" && return 0
+  echo "  - ../../../components/$2" >> "$file"
 }
 
 # revert_to COMMIT MESSAGE: pushes a commit that has the tree of an earlier one

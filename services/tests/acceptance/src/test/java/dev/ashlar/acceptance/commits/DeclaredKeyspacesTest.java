@@ -1,8 +1,9 @@
 package dev.ashlar.acceptance.commits;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,8 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code bin/keyspace} writes a keyspace with its limits and its Service into the manifests. */
 class DeclaredKeyspacesTest {
-    private static final Path ROOT = RolloutCommandsTest.repositoryRoot();
-
     @TempDir
     private Path checkout;
 
@@ -21,13 +20,9 @@ class DeclaredKeyspacesTest {
 
     @BeforeEach
     void copyManifests() throws Exception {
-        component = Files.createDirectories(checkout.resolve("gitops/components/keyspaces"));
-        Files.createDirectory(checkout.resolve("bin"));
-        for (String file : new String[] {
-            "bin/keyspace", "gitops/components/keyspaces/quotas", "gitops/components/keyspaces/services.yaml"
-        }) {
-            Files.copy(ROOT.resolve(file), checkout.resolve(file));
-        }
+        Programs.copy(Programs.ROOT.resolve("gitops"), checkout.resolve("gitops"));
+        Programs.copy(Programs.ROOT.resolve("bin"), checkout.resolve("bin"));
+        component = checkout.resolve("gitops/components/keyspaces");
     }
 
     @Test
@@ -55,12 +50,32 @@ class DeclaredKeyspacesTest {
         assertThat(Files.readString(component.resolve("quotas"))).isEqualTo(before);
     }
 
+    @Test
+    void warnsUntilBothComponentsAreNamed() throws Exception {
+        assertThat(Programs.ok(checkout, "bin/keyspace", "team-a"))
+                .contains("http://team-a.ashlar.svc:2379", "not served", "components/etcd");
+
+        Files.writeString(
+                checkout.resolve("gitops/overlays/current/store/kustomization.yaml"),
+                "  - ../../../components/etcd\n  - '../../../components/keyspaces' # for teams\r\n",
+                StandardOpenOption.APPEND);
+
+        assertThat(Programs.ok(checkout, "bin/keyspace", "team-a", "256MiB")).doesNotContain("warning");
+    }
+
+    @Test
+    void warnsWhenTheQuotaDoesNotFitTheClaim() throws Exception {
+        assertThat(Programs.ok(checkout, "bin/keyspace", "team-a", "2GiB")).contains("claim of 1Gi fills up");
+
+        Programs.replace(checkout.resolve("gitops/base/store/statefulset.yaml"), "storage: 1Gi", "storage: \"5Gi\"");
+
+        assertThat(Programs.ok(checkout, "bin/keyspace", "team-a", "2GiB")).doesNotContain("fills up");
+    }
+
     private int keyspace(String... arguments) throws Exception {
         String[] command = new String[arguments.length + 1];
-        command[0] = checkout.resolve("bin/keyspace").toString();
+        command[0] = "bin/keyspace";
         System.arraycopy(arguments, 0, command, 1, arguments.length);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        System.out.print(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
-        return process.waitFor();
+        return Programs.run(checkout, Map.of(), command).code();
     }
 }

@@ -8,13 +8,20 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.ashlar.acceptance.commits.Programs.Ended;
+
+import static dev.ashlar.acceptance.commits.Programs.ROOT;
+import static dev.ashlar.acceptance.commits.Programs.copy;
+import static dev.ashlar.acceptance.commits.Programs.identify;
+import static dev.ashlar.acceptance.commits.Programs.ok;
+import static dev.ashlar.acceptance.commits.Programs.run;
+import static dev.ashlar.acceptance.commits.Programs.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -22,14 +29,10 @@ import static org.assertj.core.api.Assertions.assertThat;
  * reason before they change anything.
  */
 class RolloutCommandsTest {
-    private static final Path ROOT = repositoryRoot();
-
     @TempDir
     Path directory;
 
     private Path clone;
-
-    private record Ended(int code, String text) {}
 
     @BeforeEach
     void clonedRepository() throws Exception {
@@ -45,7 +48,8 @@ class RolloutCommandsTest {
                 Files.readString(parameters).replace("registry: registry.example", "registry: 127.0.0.1:1"));
         for (String service : List.of("store", "coordinator")) {
             Path current = current(service);
-            Files.writeString(current, Files.readString(current).replace("../../rolling/", "../../partitioned/"));
+            Files.writeString(
+                    current, Files.readString(current).replace("../../rolling/", "../../../environments/partitioned/"));
         }
         ok(clone, "git", "add", "-A");
         ok(clone, "git", "commit", "-q", "-m", "Begin");
@@ -77,7 +81,7 @@ class RolloutCommandsTest {
         rollout("release", "2.0.0");
         refused("a release is under way", "release", "3.0.0");
         refused("a release is under way", "scale", "5");
-        Path replicas = clone.resolve("gitops/overlays/partitioned/store/replicas.yaml");
+        Path replicas = clone.resolve("gitops/overlays/rolling/store/replicas.yaml");
         String committed = Files.readString(replicas);
         Files.writeString(replicas, committed + "# by hand\n");
         refused("not committed", "promote");
@@ -174,7 +178,7 @@ class RolloutCommandsTest {
                 rolloutCommand("release", "2.0.0"));
 
         assertThat(released.code()).as(released.text()).isZero();
-        assertThat(staging.resolve("overlays/partitioned/store/version.yaml"))
+        assertThat(staging.resolve("overlays/rolling/store/version.yaml"))
                 .content()
                 .contains("ashlar/store:2.0.0");
         assertThat(overlay()).isEqualTo(before);
@@ -186,7 +190,7 @@ class RolloutCommandsTest {
     @Test
     void clusterTakesOverNewManifestsAndKeepsItsOwn() throws Exception {
         makeCluster("staging");
-        Path own = clone.resolve("clusters/staging/overlays/partitioned/store/replicas.yaml");
+        Path own = clone.resolve("clusters/staging/overlays/rolling/store/replicas.yaml");
         Files.writeString(own, Files.readString(own).replace("replicas: 3", "replicas: 7"));
         Files.writeString(clone.resolve("gitops/base/store/new.yaml"), "namespace: ashlar\n");
 
@@ -203,6 +207,7 @@ class RolloutCommandsTest {
         if (!Files.exists(script)) {
             Files.createDirectories(script.getParent());
             Files.copy(ROOT.resolve("bin/cluster"), script);
+            Files.copy(ROOT.resolve("bin/manifests.sh"), script.resolveSibling("manifests.sh"));
         }
         ok(clone, "bin/cluster", name);
         ok(clone, "git", "add", "-A");
@@ -347,60 +352,9 @@ class RolloutCommandsTest {
 
     /** The files of the overlay, one after the other. */
     private String overlay() throws IOException {
-        Path store = clone.resolve("gitops/overlays/partitioned/store");
+        Path store = clone.resolve("gitops/overlays/rolling/store");
         return Files.readString(store.resolve("version.yaml"))
-                + Files.readString(store.resolve("rollout.yaml"))
+                + Files.readString(clone.resolve("gitops/environments/partitioned/store/rollout.yaml"))
                 + Files.readString(store.resolve("replicas.yaml"));
-    }
-
-    private static void identify(Path repository) throws Exception {
-        ok(repository, "git", "config", "user.name", "test");
-        ok(repository, "git", "config", "user.email", "test@localhost");
-    }
-
-    private static String ok(Path where, String... command) throws Exception {
-        Ended ended = run(where, Map.of(), command);
-        assertThat(ended.code()).as(ended.text()).isZero();
-        return ended.text();
-    }
-
-    private static Ended run(Path where, Map<String, String> environment, String... command) throws Exception {
-        Process process = start(where, environment, command);
-        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(2, TimeUnit.MINUTES))
-                .as("%s ends", List.of(command))
-                .isTrue();
-        return new Ended(process.exitValue(), text.strip());
-    }
-
-    private static Process start(Path where, Map<String, String> environment, String... command) throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(List.of(command)).directory(where.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("ASHLAR_"));
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        process.getOutputStream().close();
-        return process;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> paths = Files.walk(from)) {
-            for (Path path : paths.toList()) {
-                Path target = to.resolve(from.relativize(path).toString());
-                if (Files.isDirectory(path)) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(path, target);
-                }
-            }
-        }
-    }
-
-    static Path repositoryRoot() {
-        Path directory = Path.of("").toAbsolutePath();
-        while (!Files.isDirectory(directory.resolve("gitops"))) {
-            directory = directory.getParent();
-        }
-        return directory;
     }
 }

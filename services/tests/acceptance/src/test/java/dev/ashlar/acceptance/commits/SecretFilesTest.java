@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Secrets that the commands of docs/operations/security.md write into a checkout never get into a commit. */
 class SecretFilesTest {
-    private static final Path ROOT = RolloutCommandsTest.repositoryRoot();
+    private static final Path ROOT = Programs.ROOT;
 
     @TempDir
     Path checkout;

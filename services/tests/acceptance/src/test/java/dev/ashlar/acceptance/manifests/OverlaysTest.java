@@ -1,23 +1,24 @@
 package dev.ashlar.acceptance.manifests;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.ashlar.acceptance.commits.Programs;
+import dev.ashlar.acceptance.commits.Rendering;
+
+import static dev.ashlar.acceptance.commits.Programs.copy;
+import static dev.ashlar.acceptance.commits.Programs.replace;
+import static dev.ashlar.acceptance.commits.Rendering.variables;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -27,6 +28,25 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class OverlaysTest {
     private static final Path ROOT = ManifestDriftTest.repositoryRoot();
+
+    /** The components that the manual lets users name in {@code overlays/current}. */
+    private static final List<String> OF_COORDINATORS =
+            List.of("tls", "tls/cert-manager", "pull-secret", "storage-class", "openshift", "cluster-domain");
+
+    private static final List<String> OF_STORES = List.of(
+            "tls",
+            "pull-secret",
+            "storage-class",
+            "openshift",
+            "cluster-domain",
+            "api-server-port",
+            "etcd",
+            "etcd/client-certificates",
+            "keyspaces",
+            "monitoring",
+            "backup/s3",
+            "restore/s3",
+            "restore/tls");
 
     @TempDir
     Path directory;
@@ -128,6 +148,96 @@ class OverlaysTest {
         assertThat(build(overlay).toString()).contains(effect);
     }
 
+    /** Without Argo CD nothing fills in a missing namespace: the object would land in that of kubectl's context. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "overlays/rolling",
+                "overlays/stopped",
+                "environments/partitioned",
+                "environments/recovery",
+                "overlays/partitioned",
+                "overlays/recovery"
+            })
+    void everyEnvironmentRendersWithAllComponentsInItsNamespace(String environment) throws Exception {
+        Path gitops = directory.resolve("gitops");
+        copy(ROOT.resolve("gitops"), gitops);
+        Files.writeString(
+                gitops.resolve("parameters/parameters.yaml"),
+                "  storageClass: gp3\n  apiServerPort: \"8444\"\n  clusterDomain: example.org\n",
+                APPEND);
+        Files.writeString(
+                gitops.resolve("components/keyspaces/services.yaml"),
+                "{apiVersion: v1, kind: Service, metadata: {name: team-a}}\n",
+                APPEND);
+        for (String service : List.of("store", "coordinator")) {
+            Path overlay = gitops.resolve("overlays/current").resolve(service);
+            Path kustomization = overlay.resolve("kustomization.yaml");
+            replace(kustomization, "../../rolling/", "../../../" + environment + "/");
+            for (String component : service.equals("store") ? OF_STORES : OF_COORDINATORS) {
+                Files.writeString(kustomization, "  - ../../../components/" + component + "\n", APPEND);
+            }
+
+            List<JsonNode> built = build(overlay);
+
+            assertThat(built).allSatisfy(object -> assertThat(
+                            object.at("/metadata/namespace").asText())
+                    .as(Rendering.id(object))
+                    .isEqualTo("ashlar"));
+            assertThat(built.stream().flatMap(object -> object.findParents("containers").stream()))
+                    .isNotEmpty()
+                    .allSatisfy(pod -> assertThat(pod.path("enableServiceLinks").asBoolean(true))
+                            .isFalse());
+        }
+    }
+
+    @Test
+    void noComponentIsMissingFromThatTest() throws Exception {
+        Path components = ROOT.resolve("gitops/components");
+        List<String> named = new ArrayList<>(OF_STORES);
+        named.addAll(OF_COORDINATORS);
+        // Environments and overlays/current name the first five; the others add nothing.
+        named.addAll(List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open"));
+
+        try (Stream<Path> files = Files.walk(components)) {
+            assertThat(files.filter(file -> file.endsWith("kustomization.yaml"))
+                            .map(file -> components.relativize(file.getParent()).toString())
+                            .filter(name -> !name.endsWith("filled-in")))
+                    .isSubsetOf(named);
+        }
+    }
+
+    @Test
+    void componentsFollowAnInstallationIntoAnotherNamespace() throws Exception {
+        Path gitops = directory.resolve("gitops");
+        copy(ROOT.resolve("gitops"), gitops);
+        replace(gitops.resolve("overlays/rolling/store/kustomization.yaml"), "namespace: ashlar", "namespace: kv");
+        Path current = gitops.resolve("overlays/current/store/kustomization.yaml");
+        replace(current, "../../rolling/", "../../../environments/recovery/");
+        Files.writeString(current, "  - ../../../components/monitoring\n", APPEND);
+
+        assertThat(build(current.getParent()))
+                .extracting(object -> object.at("/metadata/namespace").asText())
+                .containsOnly("kv");
+    }
+
+    /** Installations that stayed with the folders of release 0.1.0 get the same objects as all others. */
+    @ParameterizedTest
+    @ValueSource(strings = {"partitioned/store", "recovery/store"})
+    void environmentsEqualTheReleasedOverlays(String overlay) throws Exception {
+        assertThat(build(ROOT.resolve("gitops/environments").resolve(overlay)))
+                .isEqualTo(build(ROOT.resolve("gitops/overlays").resolve(overlay)));
+    }
+
+    @Test
+    void theTrialRunsTheVersionOfThisCheckout() throws Exception {
+        assertThat(build(ROOT.resolve("gitops/try")).stream()
+                        .flatMap(object -> object.findValuesAsText("image").stream()))
+                .hasSize(2)
+                .allMatch(image -> image.endsWith(":" + Programs.VERSION));
+        assertThat(ROOT.resolve("docs/operations/recover.yaml")).content().contains("store:" + Programs.VERSION);
+    }
+
     @Test
     void theTrialHasBothServicesWithoutTokens() throws Exception {
         assertThat(build(ROOT.resolve("gitops/try")))
@@ -143,46 +253,11 @@ class OverlaysTest {
                 .toList();
     }
 
-    private List<JsonNode> build(Path overlay) throws Exception {
-        Path built = directory.resolve("built.yaml");
-        Process process;
-        try {
-            process = new ProcessBuilder("kubectl", "kustomize", overlay.toString())
-                    .redirectOutput(built.toFile())
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
-        } catch (IOException missing) {
-            System.err.println("SKIPPED OverlaysTest: no kubectl on the PATH");
-            return Assumptions.abort("no kubectl");
-        }
-        assertThat(process.waitFor()).isZero();
-        return new ObjectMapper(new YAMLFactory())
-                .readerFor(JsonNode.class)
-                .<JsonNode>readValues(built.toFile())
-                .readAll();
-    }
-
-    private static Map<String, String> variables(JsonNode set) {
-        Map<String, String> variables = new TreeMap<>();
-        set.at("/spec/template/spec/containers/0/env")
-                .forEach(variable -> variables.put(
-                        variable.path("name").asText(), variable.path("value").asText()));
-        return variables;
+    private static List<JsonNode> build(Path overlay) throws Exception {
+        return Rendering.kustomize(overlay).objects();
     }
 
     private static JsonNode only(String kind, List<JsonNode> documents) {
-        List<JsonNode> found = documents.stream()
-                .filter(document -> document.path("kind").asText().equals(kind))
-                .toList();
-        assertThat(found).as(kind).hasSize(1);
-        return found.getFirst();
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> paths = Files.walk(from)) {
-            for (Path path : paths.toList()) {
-                Files.copy(path, to.resolve(from.relativize(path).toString()));
-            }
-        }
+        return new Rendering(documents).only(kind);
     }
 }

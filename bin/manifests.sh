@@ -1,0 +1,75 @@
+# shellcheck shell=sh
+# Reads and changes single values in the YAML files of gitops/, which people edit too. Indentation, quotes, comments,
+# flow style and line ends may be anything, and a change keeps them. A YAML program would reformat the file, and would be
+# one more program to install. A value stands on the line of its key and has no blank or # in it.
+#
+# KEY and PATTERN are extended regular expressions. PATTERN selects among the values of KEY. KEY `-` is a list's entry.
+
+# shellcheck disable=SC2034 # for the scripts that source this file
+NUMBER='^[0-9]+$'
+
+# The PATTERN for the image of a service, beside those of sidecars.
+image_of() { echo "$1([:@]|\$)"; } # SERVICE
+
+# Prints the selected values, one a line. With NEW it prints the file instead, with NEW in their place.
+yaml_scan() { # FILE KEY PATTERN [NEW]
+  KEY=$2 PATTERN=$3 NEW=${4:-} LC_ALL=C awk -v quote="[\"']?" -v plain="^[^] \t\r\"',}]+" '
+    BEGIN {
+      lead = "(^|[ \t{,\277])" quote ENVIRON["KEY"] quote "[ \t]*:[ \t]*" quote # \277 ends a byte order mark
+      if (ENVIRON["KEY"] == "-") lead = "(-[ \t]|[[,])[ \t]*" quote
+    }
+    {
+      rest = $0; comment = ""; done = ""
+      if (match(rest, /#/)) { comment = substr(rest, RSTART); rest = substr(rest, 1, RSTART - 1) }
+      while (match(rest, lead)) {
+        done = done substr(rest, 1, RSTART + RLENGTH - 1); rest = substr(rest, RSTART + RLENGTH)
+        if (!match(rest, plain)) continue
+        value = substr(rest, 1, RLENGTH); rest = substr(rest, RLENGTH + 1)
+        if (value ~ ENVIRON["PATTERN"]) { if (ENVIRON["NEW"] == "") print value; else value = ENVIRON["NEW"] }
+        done = done value
+      }
+      if (ENVIRON["NEW"] != "") print done rest comment
+    }' "$1"
+}
+
+# All selected values; nothing for a file that is not there.
+yaml_values() { [ ! -f "$1" ] || yaml_scan "$1" "$2" "$3"; } # FILE KEY PATTERN
+
+yaml_first() { yaml_values "$1" "$2" . | sed -n 1p; } # FILE KEY
+
+# The one selected value. Fails with a message when there is none, or several.
+yaml_get() { # FILE KEY PATTERN
+  yaml_found=$(yaml_values "$@")
+  if [ "$(echo "$yaml_found" | grep -c .)" != 1 ]; then
+    echo "${0##*/}: $1 needs exactly one '$2' whose value, on the same line, matches $3. Fix the file; nothing was changed" >&2
+    return 1
+  fi
+  echo "$yaml_found"
+}
+
+yaml_set() { # FILE KEY PATTERN NEW
+  yaml_get "$1" "$2" "$3" > /dev/null && yaml_changed=$(yaml_scan "$@") && printf '%s\n' "$yaml_changed" > "$1"
+}
+
+# The folder of the same service that an overlay builds on, as a path from the repository's root.
+built_on() ( # OVERLAY [KUSTOMIZATION]: default its own
+  entry=$(yaml_values "${2:-$1/kustomization.yaml}" - "^[.][.]/.*/${1##*/}/?\$" | sed -n 1p)
+  [ -z "$entry" ] || echo "$1/${entry%/}" | sed -e :up -e 's|[^/.][^/]*/[.][.]/||' -e 't up'
+)
+
+# An overlay and those below it, from the top down.
+layers() ( # OVERLAY
+  overlay=$1 depth=0
+  while [ -n "$overlay" ] && [ $((depth += 1)) -le 10 ]; do
+    echo "$overlay"
+    overlay=$(built_on "$overlay")
+  done
+)
+
+# The file of this name that counts for an overlay: its own, or that of an overlay below it.
+stated_in() ( # OVERLAY FILE
+  layers "$1" | while read -r overlay; do [ ! -f "$overlay/$2" ] || echo "$overlay/$2"; done | sed -n 1p
+)
+
+# The components that one overlay names, such as `backup/s3`.
+components_of() { yaml_values "$1/kustomization.yaml" - /components/ | sed 's|.*/components/||; s|/$||'; } # OVERLAY

@@ -1,0 +1,12 @@
+# `partitioned`, and a Job that fills the empty cluster from the newest backup: docs/operations/backup.md.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../partitioned/store
+components:
+  - ../../../components/restore
+replacements:
+  - source: {kind: StatefulSet, name: store, fieldPath: metadata.namespace}
+    targets: [{select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}]
+transformers:
+  - ../../../components/restore/filled-in

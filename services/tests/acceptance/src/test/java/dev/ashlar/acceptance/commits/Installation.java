@@ -1,0 +1,95 @@
+package dev.ashlar.acceptance.commits;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import com.fasterxml.jackson.databind.JsonNode;
+
+import dev.ashlar.acceptance.commits.Programs.Ended;
+
+import static dev.ashlar.acceptance.commits.Programs.ROOT;
+import static dev.ashlar.acceptance.commits.Programs.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A user's clone with a remote, in which the commands run without a cluster and without a registry. */
+record Installation(Path folder) {
+    /** A new repository with the manifests and scripts of this checkout. */
+    static Installation create(Path directory) throws Exception {
+        Installation made = new Installation(directory.resolve("clone"));
+        ok(directory, "git", "init", "-q", "-b", "main", "clone");
+        Programs.identify(made.folder);
+        Programs.copy(ROOT.resolve("gitops"), made.file("gitops"));
+        Programs.copy(ROOT.resolve("bin"), made.file("bin"));
+        ok(directory, "git", "init", "-q", "--bare", "origin.git");
+        made.git("remote", "add", "origin", "../origin.git");
+        made.push();
+        return made;
+    }
+
+    Path file(String path) {
+        return folder.resolve(path);
+    }
+
+    void replace(String path, String old, String text) throws IOException {
+        Programs.replace(file(path), old, text);
+    }
+
+    void append(String path, String text) throws IOException {
+        Files.writeString(file(path), Files.readString(file(path)) + text);
+    }
+
+    String git(String... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of("git"));
+        command.addAll(List.of(arguments));
+        return ok(folder, command.toArray(String[]::new));
+    }
+
+    /** Commits all changes and pushes. */
+    void push() throws Exception {
+        git("add", "-A");
+        git("commit", "-q", "--allow-empty", "-m", "Edit");
+        git("push", "-q", "origin", "HEAD:main");
+    }
+
+    /** Runs a command line such as {@code SERVICE=coordinator bin/rollout promote}, which must succeed. */
+    String run(String line) throws Exception {
+        Ended ended = attempt(line);
+        assertThat(ended.code()).as("%s: %s", line, ended.text()).isZero();
+        return ended.text();
+    }
+
+    /** Runs a command line that must fail without a change, and returns what it says. */
+    String refused(String line) throws Exception {
+        String before = git("rev-parse", "HEAD") + git("status", "--porcelain");
+        Ended ended = attempt(line);
+        assertThat(ended.code()).as("%s: %s", line, ended.text()).isEqualTo(1);
+        assertThat(git("rev-parse", "HEAD") + git("status", "--porcelain")).isEqualTo(before);
+        return ended.text();
+    }
+
+    private Ended attempt(String line) throws Exception {
+        Map<String, String> environment = new HashMap<>(Map.of("WAIT", "0", "FORCE", "1", "KUBECTL", "false"));
+        environment.put("BASH_FUNC_curl%%", "() { return 7; }"); // no registry responds
+        return Programs.run(folder, environment, "bash", "-c", line);
+    }
+
+    /** What Argo CD would apply from an overlay, such as {@code gitops/overlays/current/store}. */
+    Rendering render(String overlay) throws Exception {
+        return Rendering.kustomize(file(overlay));
+    }
+
+    /** The StatefulSet of an overlay as text, such as {@code 2.0.0 x5 partition 4}. */
+    String running(String overlay) throws Exception {
+        JsonNode set = render(overlay).only("StatefulSet");
+        return "%s x%s partition %s"
+                .formatted(
+                        set.findValue("image").asText().replaceAll(".*:", ""),
+                        set.at("/spec/replicas"),
+                        set.findValue("partition"));
+    }
+}
