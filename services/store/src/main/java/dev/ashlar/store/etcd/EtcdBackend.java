@@ -1,14 +1,19 @@
 package dev.ashlar.store.etcd;
 
 import java.io.OutputStream;
+import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
 import dev.ashlar.etcd.access.Grants;
+import dev.ashlar.etcd.access.LeaseRights;
 import dev.ashlar.etcd.access.UserGrants;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
@@ -16,12 +21,16 @@ import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
+import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
+import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.SnapshotRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
@@ -41,6 +50,11 @@ final class EtcdBackend implements Backend {
             .setCountOnly(true)
             .build();
 
+    private static final Set<Class<?>> CHECKED_BY_LEADER = Arrays.stream(Method.values())
+            .filter(method -> method.by() == Method.By.LEADER || method == Method.LEASE_KEEP_ALIVE)
+            .<Class<?>>map(method -> method.request().getClass())
+            .collect(Collectors.toUnmodifiableSet());
+
     private final int number;
     private final String name;
     private final Load load;
@@ -54,6 +68,8 @@ final class EtcdBackend implements Backend {
 
     private volatile long toldNanos = System.nanoTime();
     private volatile boolean gone;
+    /** Size and quota as the leader has reported them, for a store without a replica. */
+    private volatile KeyspaceState reported = KeyspaceState.getDefaultInstance();
 
     EtcdBackend(
             int number,
@@ -85,9 +101,26 @@ final class EtcdBackend implements Backend {
         if (request instanceof AuthenticateRequest login) {
             return login(login, caller);
         }
-        return isGuest()
-                ? Future.failedFuture(guestRefusal(caller))
-                : leader.ask(number, method, request, asker(caller));
+        if (isGuest()) {
+            return Future.failedFuture(guestRefusal(caller));
+        }
+        if (!permissions.areNeeded() || !LeaseRights.applyTo(request)) {
+            return leader.ask(number, method, request, asker(caller));
+        }
+        return Future.succeededFuture()
+                .compose(now -> LeaseRights.check(grants(caller), request, keys -> leaseKeys(keys, caller)))
+                .compose(permitted -> leader.ask(number, method, request, asker(caller)));
+    }
+
+    private Future<LeaseTimeToLiveResponse> leaseKeys(LeaseTimeToLiveRequest request, Caller caller) {
+        return leader.ask(number, Method.LEASE_TIME_TO_LIVE, request, asker(caller))
+                .map(bytes -> {
+                    try {
+                        return LeaseTimeToLiveResponse.parseFrom(bytes);
+                    } catch (InvalidProtocolBufferException broken) {
+                        throw EtcdError.UNREADABLE.exception();
+                    }
+                });
     }
 
     private Future<byte[]> login(AuthenticateRequest login, Caller caller) {
@@ -112,8 +145,17 @@ final class EtcdBackend implements Backend {
         return leader.part(number, request, asker(caller));
     }
 
+    /** The renewed login of one of etcd's users; empty when the caller has none. */
+    private String loginOf(Caller caller) {
+        if (permissions.areNeeded() || caller.token().isEmpty()) {
+            return "";
+        }
+        return seen().map(keyspace -> permissions.renewed(keyspace.auth(), caller.token()))
+                .orElse(caller.token());
+    }
+
     private Asker asker(Caller caller) {
-        return new Asker(permissions.areNeeded() ? "" : caller.token(), store.member(), caller.gone()::isComplete);
+        return new Asker(loginOf(caller), store.member(), caller.gone()::isComplete);
     }
 
     @Override
@@ -196,13 +238,25 @@ final class EtcdBackend implements Backend {
     }
 
     @Override
-    public Message status() {
-        return store.status(seen().map(Seen::bytes));
+    public StatusResponse status() {
+        return local.replica()
+                .map(replica -> replica.kv().keyspaces())
+                .map(keyspaces -> store.status(
+                        keyspaces.get(number).map(Seen::bytes).orElse(0L),
+                        keyspaces
+                                .entry(number)
+                                .map(KeyspaceEntry::getQuotaBytes)
+                                .orElse(0L)))
+                .orElseGet(() -> store.status(reported.getBytes(), reported.getQuotaBytes()));
+    }
+
+    void reported(KeyspaceState state) {
+        reported = state;
     }
 
     @Override
-    public Message members(String url) {
-        return store.members(url);
+    public Future<MemberListResponse> members(Caller caller) {
+        return store.members(caller);
     }
 
     @Override
@@ -228,14 +282,14 @@ final class EtcdBackend implements Backend {
         return permissions.of(caller, name);
     }
 
-    /** Watches and snapshots are served by this store, so its replica tells what users may see. */
+    /** With etcd's users, the local replica decides about every request that the leader does not check. */
     @Override
     public void permit(Caller caller, Message request) {
         if (permissions.areNeeded() || isGuest()) {
             Backend.super.permit(caller, request);
-        } else if (request instanceof WatchRequest || request instanceof SnapshotRequest) {
+        } else if (!CHECKED_BY_LEADER.contains(request.getClass())) {
             seen().ifPresent(keyspace -> {
-                var unused = UserGrants.permit(keyspace.auth(), request, caller.token(), caller.sinceMs());
+                var unused = UserGrants.permit(keyspace.auth(), request, loginOf(caller), caller.sinceMs());
             });
         }
     }

@@ -79,7 +79,7 @@ class EtcdBackends implements Backends {
                 backends.keySet().removeIf(number -> keyspaces.get(number).isEmpty());
                 backends.forEach((number, backend) -> keyspaces.entry(number).ifPresent(entry -> backend.load()
                         .limit(Load.requestsPerS(entry))));
-            } else if (!told.isEmpty() || !local.listenedTo().isEmpty()) {
+            } else if (!told.isEmpty() || !backends.isEmpty()) {
                 leader.report().onSuccess(this::tell);
             }
         });
@@ -94,6 +94,7 @@ class EtcdBackends implements Backends {
         backends.forEach((number, backend) -> {
             Optional<KeyspaceState> keyspace = Optional.ofNullable(byNumber.get(number));
             backend.told(keyspace.map(KeyspaceState::getRevision));
+            keyspace.ifPresent(backend::reported);
             keyspace.ifPresent(there -> backend.load().limit(there.getRequestsPerS()));
             local.told(number, keyspace.map(KeyspaceState::getRevision).orElse(LocalKeyspaces.GONE));
         });

@@ -15,7 +15,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.access.Grants;
-import dev.ashlar.etcd.access.Rights;
+import dev.ashlar.etcd.access.LeaseRights;
 import dev.ashlar.etcd.access.UserGrants;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Work;
@@ -25,7 +25,6 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
-import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.ResponseHeader;
@@ -228,14 +227,10 @@ class LeaderWork {
         if (permissions.areNeeded()) {
             return Future.succeededFuture(); // The store that was asked has checked the token.
         }
-        Grants grants = UserGrants.permit(keyspace.auth(), request, login, System.currentTimeMillis());
-        Optional<LeaseTimeToLiveRequest> keys = Rights.keysNeeded(grants, request);
-        return keys.isEmpty()
-                ? Future.succeededFuture()
-                : read(replica, number, keys.get(), () -> false).map(lease -> {
-                    Rights.check(grants, request, (LeaseTimeToLiveResponse) lease.answer());
-                    return null;
-                });
+        Grants grants = UserGrants.permit(
+                keyspace.auth(), request, permissions.renewed(keyspace.auth(), login), System.currentTimeMillis());
+        return LeaseRights.check(grants, request, keys -> read(replica, number, keys, () -> false)
+                .map(lease -> (LeaseTimeToLiveResponse) lease.answer()));
     }
 
     private Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command) {

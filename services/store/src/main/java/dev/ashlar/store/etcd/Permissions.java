@@ -15,7 +15,9 @@ import dev.ashlar.access.token.TokenTable;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.access.Grants;
+import dev.ashlar.etcd.access.LoginRenewals;
 import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.AuthenticateResponse;
 import dev.ashlar.etcd.state.EtcdError;
@@ -38,6 +40,7 @@ class Permissions {
     private final Access access;
     private final HostNames hosts;
     private final boolean isKeyspaceRequired;
+    private final LoginRenewals renewals = new LoginRenewals();
 
     @Inject
     Permissions(Access access, HostNames hosts, StoreConfig config) {
@@ -124,6 +127,11 @@ class Permissions {
         });
     }
 
+    /** Counts a use of the login of one of etcd's users, and returns the token to check in its place. */
+    String renewed(AuthRow auth, String login) {
+        return renewals.renew(auth, login, System.currentTimeMillis());
+    }
+
     /**
      * The present grants of an {@linkplain #authenticate authenticated} caller. Streams ask again and again, so a token that
      * was removed does not count as a guess here.
@@ -155,6 +163,11 @@ class Permissions {
         @Override
         public boolean mayWrite(KeyRange range) {
             return token.mayWrite(beginning(range));
+        }
+
+        @Override
+        public boolean mayHoldLeases() {
+            return token.mayWriteSomething();
         }
 
         /**

@@ -28,4 +28,9 @@ public interface Grants {
     boolean mayRead(KeyRange range);
 
     boolean mayWrite(KeyRange range);
+
+    /** Whether the caller may grant, renew and revoke leases. In etcd every user may. */
+    default boolean mayHoldLeases() {
+        return true;
+    }
 }

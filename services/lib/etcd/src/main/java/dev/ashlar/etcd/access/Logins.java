@@ -18,10 +18,11 @@ import dev.ashlar.etcd.state.EtcdError;
 /**
  * Logins of etcd's users. A token names the user and its end, and is signed with a key that all stores have, so every store
  * knows the tokens of the others. A new password ends the tokens of before, and so does the deletion of the user. The
- * clients' libraries then log in again by themselves.
+ * clients' libraries then log in again by themselves. {@link LoginRenewals} keeps a token valid while it is in use.
  */
 public final class Logins {
-    private static final long VALID_MS = 3_600_000;
+    static final long VALID_MS = 3_600_000;
+
     private static final int KEY_BYTES = 32;
     private static final String ALGORITHM = "HmacSHA256";
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
@@ -46,8 +47,14 @@ public final class Logins {
         if (!Passwords.matches(password, stored)) {
             throw EtcdError.AUTH_FAILED.exception();
         }
+        return token(auth, user, nowMs);
+    }
+
+    /** A new token for an existing user: {@code USER.END.SIGNATURE}. */
+    static String token(AuthRow auth, String user, long nowMs) {
         String content = ENCODER.encodeToString(user.getBytes(StandardCharsets.UTF_8)) + "." + (nowMs + VALID_MS);
-        return content + "." + signature(auth, content, stored);
+        return content + "."
+                + signature(auth, content, storedPassword(auth, user).orElseThrow());
     }
 
     /** The user of a token; empty when the token is not valid now. */

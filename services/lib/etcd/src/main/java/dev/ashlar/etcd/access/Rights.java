@@ -1,7 +1,6 @@
 package dev.ashlar.etcd.access;
 
 import java.util.List;
-import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -19,7 +18,6 @@ import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
 import dev.ashlar.etcd.proto.LeaseLeasesRequest;
 import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
-import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.LockRequest;
 import dev.ashlar.etcd.proto.MemberListRequest;
 import dev.ashlar.etcd.proto.ProclaimRequest;
@@ -31,7 +29,6 @@ import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.proto.UnlockRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
-import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.KeyRange;
 
 /**
@@ -39,8 +36,8 @@ import dev.ashlar.etcd.state.KeyRange;
  *
  * <ol>
  *   <li>Keys: to read or write all keys of each range. Previous values are reads.
- *   <li>Leases, members, alarms and the status: none beside a valid login.
- *   <li>The end of a lease: to write its keys. A list of them: to read them. See {@link #keysNeeded}.
+ *   <li>To grant, renew or revoke a lease: {@link Grants#mayHoldLeases}, and the {@link LeaseRights}.
+ *   <li>To look at leases, members, alarms and the status: none beside a valid login.
  *   <li>Everything else needs an administrator.
  * </ol>
  */
@@ -58,32 +55,6 @@ public final class Rights {
             case HealthCheckRequest health -> false;
             default -> true;
         };
-    }
-
-    /** The question for the keys of a lease on which the answer to a request depends; empty when there is none. */
-    public static Optional<LeaseTimeToLiveRequest> keysNeeded(Grants grants, Message request) {
-        if (grants.isAdmin()) {
-            return Optional.empty();
-        }
-        return switch (request) {
-            case LeaseRevokeRequest revoke ->
-                Optional.of(LeaseTimeToLiveRequest.newBuilder()
-                        .setID(revoke.getID())
-                        .setKeys(true)
-                        .build());
-            case LeaseTimeToLiveRequest left when left.getKeys() -> Optional.of(left);
-            default -> Optional.empty();
-        };
-    }
-
-    /** Throws if the keys of a lease stand against a request. */
-    public static void check(Grants grants, Message request, LeaseTimeToLiveResponse lease) {
-        boolean ends = request instanceof LeaseRevokeRequest;
-        if (!lease.getKeysList().stream()
-                .map(Rights::one)
-                .allMatch(key -> ends ? grants.mayWrite(key) : grants.mayRead(key))) {
-            throw EtcdError.PERMISSION_DENIED.exception();
-        }
     }
 
     public static boolean permits(Grants grants, Message request) {
@@ -114,14 +85,14 @@ public final class Rights {
             case ProclaimRequest proclaim ->
                 grants.mayWrite(one(proclaim.getLeader().getKey()));
             case ResignRequest resign -> grants.mayWrite(one(resign.getLeader().getKey()));
-            case LeaseGrantRequest grant -> true;
-            case LeaseKeepAliveRequest alive -> true;
-            case LeaseRevokeRequest revoke -> true;
+            case LeaseGrantRequest grant -> grants.mayHoldLeases();
+            case LeaseKeepAliveRequest alive -> grants.mayHoldLeases();
+            case LeaseRevokeRequest revoke -> grants.mayHoldLeases();
             case LeaseTimeToLiveRequest left -> true;
             case LeaseLeasesRequest all -> true;
             case MemberListRequest members -> true;
             case StatusRequest status -> true;
-            case AlarmRequest alarms -> true;
+            case AlarmRequest alarms -> alarms.getAction() == AlarmRequest.AlarmAction.GET;
             default -> false;
         };
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import dev.ashlar.etcd.proto.AuthRoleGetRequest;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.AuthUserGetRequest;
+import dev.ashlar.etcd.proto.MemberListRequest;
 import dev.ashlar.etcd.proto.Permission;
 import dev.ashlar.etcd.proto.UserEntry;
 import dev.ashlar.etcd.state.EtcdError;
@@ -34,7 +35,8 @@ public final class UserGrants implements Grants {
      * @param login token of the login; empty when there was none
      */
     public static Grants permit(AuthRow auth, Message request, String login, long nowMs) {
-        if (!auth.getEnabled() || !Rights.needsLogin(request)) {
+        // Patroni lists the members before it logs in.
+        if (!auth.getEnabled() || !Rights.needsLogin(request) || request instanceof MemberListRequest) {
             return Grants.ALL;
         }
         if (login.isEmpty()) {

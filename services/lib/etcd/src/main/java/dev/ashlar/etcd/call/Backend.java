@@ -9,9 +9,11 @@ import io.vertx.core.Future;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
+import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
@@ -45,15 +47,11 @@ public interface Backend {
     /** Header for an answer of this store. */
     ResponseHeader header(long revision);
 
-    /** Answer to {@code Maintenance/Status}, without its header. */
-    Message status();
+    /** The state of this store, with the size and quota of the keyspace. It has no header and no alarms. */
+    StatusResponse status();
 
-    /**
-     * Answer to {@code Cluster/MemberList}, without its header.
-     *
-     * @param url base URL that the client uses; it goes on with the URLs in the answer
-     */
-    Message members(String url);
+    /** The stores, each with a URL that takes the caller's route and selects its keyspace. It has no header. */
+    Future<MemberListResponse> members(Caller caller);
 
     /** Why this store cannot serve watches now; empty when it can. */
     Optional<EtcdError> problem();

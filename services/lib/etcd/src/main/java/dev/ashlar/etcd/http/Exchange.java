@@ -13,6 +13,9 @@ public interface Exchange {
     /** The path without the query. */
     String path();
 
+    /** The query without its {@code ?}; empty when there is none. */
+    String query();
+
     /** The value of a header whose name is given in lower case; empty when there is none. */
     String header(String name);
 

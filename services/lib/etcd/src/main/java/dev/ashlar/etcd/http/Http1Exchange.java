@@ -63,6 +63,11 @@ final class Http1Exchange implements Exchange {
     }
 
     @Override
+    public String query() {
+        return Objects.requireNonNullElse(request.query(), "");
+    }
+
+    @Override
     public String header(String name) {
         return Objects.requireNonNullElse(request.getHeader(name), "");
     }

@@ -100,6 +100,13 @@ public final class Http2Stream implements Exchange {
     }
 
     @Override
+    public String query() {
+        String whole = headers.path().toString();
+        int query = whole.indexOf('?');
+        return query < 0 ? "" : whole.substring(query + 1);
+    }
+
+    @Override
     public String header(String name) {
         return headers.get(name, "").toString();
     }

@@ -1,13 +1,9 @@
 package dev.ashlar.etcd.server;
 
-import java.util.Optional;
-
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
-import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.Logins;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Answers;
@@ -16,16 +12,16 @@ import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.load.Load;
-import dev.ashlar.etcd.proto.AlarmResponse;
+import dev.ashlar.etcd.proto.AlarmRequest;
+import dev.ashlar.etcd.proto.AuthDisableRequest;
 import dev.ashlar.etcd.proto.AuthEnableRequest;
 import dev.ashlar.etcd.proto.AuthStatusRequest;
 import dev.ashlar.etcd.proto.AuthStatusResponse;
 import dev.ashlar.etcd.proto.AuthUserAddRequest;
 import dev.ashlar.etcd.proto.AuthUserChangePasswordRequest;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
-import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
-import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.Member;
+import dev.ashlar.etcd.proto.MemberListRequest;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
@@ -35,21 +31,38 @@ final class Calls {
     private static final byte[] EMPTY = {};
     private final Vertx vertx;
     private final Backend backend;
+    private final Maintenance maintenance;
 
     Calls(Vertx vertx, Backend backend) {
         this.vertx = vertx;
         this.backend = backend;
+        this.maintenance = new Maintenance(backend);
     }
 
     /** The encoded answer. Fails with an {@link EtcdException}. */
     Future<byte[]> answer(Method method, Message request, Caller caller) {
         if (method == Method.MEMBER_LIST && backend.isGuest()) {
-            return Future.succeededFuture(Answers.encode(backend.header(0), onlyMember(caller.url())));
+            return Future.succeededFuture(maintenance.membersForGuest(caller));
         }
         try {
             if (Rights.needsLogin(request)) {
                 backend.permit(caller, request);
             }
+        } catch (EtcdException refused) {
+            if (backend.asksForTokens() || backend.isGuest()) {
+                return Future.failedFuture(refused);
+            }
+            // The local replica may not have the newest users and roles yet.
+            return backend.caughtUp().transform(revision -> {
+                backend.permit(caller, request);
+                return permitted(method, request, caller);
+            });
+        }
+        return permitted(method, request, caller);
+    }
+
+    private Future<byte[]> permitted(Method method, Message request, Caller caller) {
+        try {
             Checks.check(request);
             Runnable end = begin(method, request);
             return run(method, request, caller).onComplete(done -> end.run());
@@ -58,7 +71,6 @@ final class Calls {
         }
     }
 
-    /** The members for a client that asks before it logs in, as Patroni does. It learns the URL that it has used. */
     private static MemberListResponse onlyMember(String url) {
         return MemberListResponse.newBuilder()
                 .addMembers(Member.newBuilder().setID(1).setName("ashlar").addClientURLs(url))
@@ -88,9 +100,9 @@ final class Calls {
 
     private Future<byte[]> here(Method method, Message request, Caller caller) {
         return switch (method) {
-            case STATUS -> answered(backend.status());
-            case MEMBER_LIST -> answered(backend.members(caller.url()));
-            case ALARM -> answered(AlarmResponse.getDefaultInstance());
+            case STATUS -> maintenance.status();
+            case MEMBER_LIST -> maintenance.members((MemberListRequest) request, caller);
+            case ALARM -> maintenance.alarm((AlarmRequest) request);
             // RocksDB gives space back by itself. As in etcd, this answer has no header.
             case DEFRAGMENT -> Future.succeededFuture(EMPTY);
             default -> Future.failedFuture(EtcdError.NOT_SERVED.exception());
@@ -103,6 +115,8 @@ final class Calls {
             when backend.asksForTokens() ->
                 answered(AuthStatusResponse.newBuilder().setEnabled(true).build());
             case AuthEnableRequest enable
+            when backend.asksForTokens() -> Future.failedFuture(EtcdError.AUTH_BY_CLUSTER.exception());
+            case AuthDisableRequest disable
             when backend.asksForTokens() -> Future.failedFuture(EtcdError.AUTH_BY_CLUSTER.exception());
             case LeaseGrantRequest grant -> backend.ask(method, Leases.withId(grant), caller);
             case AuthUserAddRequest add ->
@@ -119,33 +133,13 @@ final class Calls {
                                 .setHashedPassword(hashed)
                                 .build())
                         .compose(safe -> backend.ask(method, safe, caller));
-            default -> checkLease(request, caller).compose(permitted -> backend.ask(method, request, caller));
+            default -> backend.ask(method, request, caller);
         };
     }
 
     /** The password as it is stored; empty for a user who never logs in by one. */
     private Future<String> stored(String password, boolean none) {
         return none ? Future.succeededFuture("") : vertx.executeBlocking(() -> Logins.storedPassword(password), false);
-    }
-
-    /** Checks the keys of a lease against the caller's token. */
-    private Future<Void> checkLease(Message request, Caller caller) {
-        if (!backend.asksForTokens()) {
-            return Future.succeededFuture();
-        }
-        Grants grants = backend.grants(caller);
-        Optional<LeaseTimeToLiveRequest> keys = Rights.keysNeeded(grants, request);
-        if (keys.isEmpty()) {
-            return Future.succeededFuture();
-        }
-        return backend.ask(Method.LEASE_TIME_TO_LIVE, keys.get(), caller).map(bytes -> {
-            try {
-                Rights.check(grants, request, LeaseTimeToLiveResponse.parseFrom(bytes));
-                return null;
-            } catch (InvalidProtocolBufferException broken) {
-                throw EtcdError.UNREADABLE.exception();
-            }
-        });
     }
 
     private Future<byte[]> answered(Message answer) {

@@ -6,9 +6,10 @@ import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.state.EtcdError;
 
 /**
- * The pages of etcd's port that are not calls: {@code /version}, {@code /health}, {@code /livez} and {@code /readyz}.
+ * The pages of etcd's port that are not calls: {@code /version} and the {@link Probes}.
  * Belongs to one event loop.
  */
 final class Pages {
@@ -29,25 +30,17 @@ final class Pages {
                                 .put("etcdserver", Backend.VERSION)
                                 .put("etcdcluster", Backend.VERSION)
                                 .encode());
-            case "/health" ->
-                backend.current()
-                        .onComplete(current -> Refusals.json(
-                                request,
-                                current.succeeded() ? 200 : 503,
-                                new JsonObject()
-                                        .put("health", String.valueOf(current.succeeded()))
-                                        .put(
-                                                "reason",
-                                                current.succeeded()
-                                                        ? ""
-                                                        : Refusals.errorOf(current.cause())
-                                                                .text())
-                                        .encode()));
-            case "/livez" -> text(request, 200, "ok");
-            case "/readyz" ->
-                backend.current()
-                        .onSuccess(current -> text(request, 200, "ok"))
-                        .onFailure(unknown -> text(request, 503, "no leader"));
+            case "/health" -> new Probes(backend, request).health();
+            case "/livez" -> new Probes(backend, request).live();
+            case "/readyz" -> new Probes(backend, request).ready();
+            case "/livez/serializable_read", "/readyz/serializable_read", "/readyz/linearizable_read" ->
+                new Probes(backend, request).one();
+            case "/v3/maintenance/transfer-leadership",
+                    "/v3/maintenance/downgrade",
+                    "/v3/cluster/member/add",
+                    "/v3/cluster/member/remove",
+                    "/v3/cluster/member/update",
+                    "/v3/cluster/member/promote" -> Refusals.send(request, EtcdError.NOT_SERVED.exception());
             default -> {
                 if (path.startsWith("/v3")) {
                     Refusals.json(request, 404, Refusals.problem(5, "Not Found"));
@@ -58,7 +51,7 @@ final class Pages {
         }
     }
 
-    private static void text(Exchange request, int status, String line) {
+    static void text(Exchange request, int status, String line) {
         request.answer(status, "text/plain; charset=utf-8", (line + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

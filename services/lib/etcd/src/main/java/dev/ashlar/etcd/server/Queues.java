@@ -60,7 +60,7 @@ final class Queues {
     Future<byte[]> answer(Message request) {
         return switch (request) {
             case LockRequest lock ->
-                enter(lock.getName(), lock.getLease(), ByteString.EMPTY)
+                enter(lock.getName(), lock.getLease(), Optional.empty())
                         .compose(place -> calls.answered(
                                 LockResponse.newBuilder().setKey(place.key()).build()));
             case UnlockRequest unlock ->
@@ -71,7 +71,7 @@ final class Queues {
                                         .build())
                         .compose(deleted -> calls.answered(UnlockResponse.getDefaultInstance()));
             case CampaignRequest campaign ->
-                enter(campaign.getName(), campaign.getLease(), campaign.getValue())
+                enter(campaign.getName(), campaign.getLease(), Optional.of(campaign.getValue()))
                         .compose(place -> calls.answered(CampaignResponse.newBuilder()
                                 .setLeader(LeaderKey.newBuilder()
                                         .setName(campaign.getName())
@@ -88,7 +88,8 @@ final class Queues {
 
     // ---- Places in a queue
 
-    private Future<Place> enter(ByteString name, long lease, ByteString value) {
+    /** @param value of a candidate, which replaces that of its earlier campaign; empty for a lock */
+    private Future<Place> enter(ByteString name, long lease, Optional<ByteString> value) {
         if (lease == 0) {
             return calls.ask(
                             Method.LEASE_GRANT,
@@ -99,7 +100,7 @@ final class Queues {
         ByteString key = name.concat(SLASH).concat(ByteString.copyFromUtf8(Long.toHexString(lease)));
         PutRequest put = PutRequest.newBuilder()
                 .setKey(key)
-                .setValue(value)
+                .setValue(value.orElse(ByteString.EMPTY))
                 .setLease(lease)
                 .build();
         TxnRequest txn = TxnRequest.newBuilder()
@@ -113,7 +114,20 @@ final class Queues {
             long revision = entered.getSucceeded()
                     ? entered.getHeader().getRevision()
                     : entered.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
-            return awaitTurn(name, revision)
+            boolean hasOldValue = !entered.getSucceeded()
+                    && value.isPresent()
+                    && !entered.getResponses(0)
+                            .getResponseRange()
+                            .getKvs(0)
+                            .getValue()
+                            .equals(value.get());
+            Future<?> proclaimed = hasOldValue
+                    ? asLeader(
+                            LeaderKey.newBuilder().setKey(key).setRev(revision).build(),
+                            RequestOp.newBuilder().setRequestPut(put).build())
+                    : Future.succeededFuture();
+            return proclaimed
+                    .compose(stored -> awaitTurn(name, revision))
                     .compose(first -> stillThere(key, revision))
                     .recover(left -> calls.ask(
                                     Method.DELETE_RANGE,

@@ -50,6 +50,11 @@ public enum EtcdError {
     SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
     NOT_A_REQUEST(Code.INVALID_ARGUMENT, "ashlar: the request is not what this call takes"),
     NOT_SERVED(Code.UNIMPLEMENTED, "ashlar: this call of etcd's API is not served"),
+    ALARM_NOT_RAISED(Code.UNIMPLEMENTED, "ashlar: clients cannot raise alarms; nothing was changed"),
+    ALARM_STAYS(
+            Code.FAILED_PRECONDITION,
+            "ashlar: the keyspace is still full, so NOSPACE stays. Delete keys and compact, or raise the quota; the alarm then"
+                    + " clears itself"),
     STREAM_NOT_SORTED(Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders"),
     STREAM_NOT_FILTERED(Code.UNIMPLEMENTED, "RangeStream does not support revision filters"),
     COMPRESSED(

@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** Logins of users, and what they may do afterwards. */
 class LoginsTest {
     private static final long NOW = 1_000_000;
+    private static final long MINUTE_MS = 60_000;
     private static final long DAY_MS = 86_400_000;
 
     private static AuthRow auth(String password) {
@@ -66,6 +67,50 @@ class LoginsTest {
         assertThat(Logins.userOf(after, token, NOW)).isEmpty();
         assertThat(Logins.userOf(after.toBuilder().clearUsers().build(), token, NOW))
                 .isEmpty();
+    }
+
+    @Test
+    void eachUseRenewsATokenUntilItHasBeenIdleForAnHour() {
+        AuthRow auth = auth("right");
+        LoginRenewals store = new LoginRenewals();
+        String token = Logins.login(auth, "reader", "right", NOW);
+
+        long now = NOW;
+        for (; now < NOW + DAY_MS; now += 4 * MINUTE_MS) {
+            assertThat(Logins.userOf(auth, store.renew(auth, token, now), now)).contains("reader");
+        }
+        now += 50 * MINUTE_MS;
+        assertThat(Logins.userOf(auth, store.renew(auth, token, now), now)).contains("reader");
+
+        now += 61 * MINUTE_MS;
+        assertThat(Logins.userOf(auth, store.renew(auth, token, now), now)).isEmpty();
+    }
+
+    @Test
+    void aRenewedTokenIsNotValidForAnotherUserKeyspaceOrPassword() {
+        AuthRow one = auth("right");
+        AuthRow auth = one.toBuilder()
+                .addUsers(one.getUsers(0).toBuilder().setName("root"))
+                .build();
+        LoginRenewals store = new LoginRenewals();
+        String token = Logins.login(auth, "reader", "right", NOW);
+        long now = NOW + 30 * MINUTE_MS;
+        assertThat(store.renew(auth, token, now)).isNotEqualTo(token);
+        String asRoot = "cm9vdA" + token.substring(token.indexOf('.'));
+        AuthRow otherKeyspace = auth.toBuilder().setTokenKey(Logins.newKey()).build();
+        AuthRow newPassword = auth.toBuilder()
+                .setUsers(0, auth.getUsers(0).toBuilder().setHashedPassword(Logins.storedPassword("new")))
+                .build();
+
+        for (long later : new long[] {now, now + 10 * MINUTE_MS}) {
+            assertThat(Logins.userOf(auth, store.renew(auth, asRoot, later), later))
+                    .isEmpty();
+            assertThat(Logins.userOf(otherKeyspace, store.renew(otherKeyspace, token, later), later))
+                    .isEmpty();
+            assertThat(Logins.userOf(newPassword, store.renew(newPassword, token, later), later))
+                    .isEmpty();
+            assertThat(store.renew(auth, "no token", later)).isEqualTo("no token");
+        }
     }
 
     @Test

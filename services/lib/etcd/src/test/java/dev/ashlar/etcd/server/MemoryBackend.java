@@ -27,6 +27,7 @@ import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
@@ -51,6 +52,8 @@ final class MemoryBackend implements Backend {
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Future<Void> answersWaitFor = Future.succeededFuture();
     private volatile boolean isTokenRemoved;
+    private volatile long quotaBytes;
+    private volatile boolean hasMajority = true;
 
     MemoryBackend() throws IOException {
         keyspace = Keyspace.open(table, 0);
@@ -135,13 +138,29 @@ final class MemoryBackend implements Backend {
     }
 
     @Override
-    public Message status() {
-        return StatusResponse.getDefaultInstance();
+    public StatusResponse status() {
+        synchronized (keyspace) {
+            return StatusResponse.newBuilder()
+                    .setLeader(1)
+                    .setDbSize(keyspace.bytes())
+                    .setDbSizeQuota(quotaBytes)
+                    .build();
+        }
+    }
+
+    /** Sets the quota that the status shows. */
+    void quota(long bytes) {
+        quotaBytes = bytes;
+    }
+
+    /** Makes every request for the newest revision fail from now on. */
+    void loseMajority() {
+        hasMajority = false;
     }
 
     @Override
-    public Message members(String url) {
-        throw new UnsupportedOperationException();
+    public Future<MemberListResponse> members(Caller caller) {
+        return Future.succeededFuture(MemberListResponse.getDefaultInstance());
     }
 
     @Override
@@ -158,7 +177,7 @@ final class MemoryBackend implements Backend {
 
     @Override
     public Future<Long> current() {
-        return Future.succeededFuture(revision());
+        return hasMajority ? Future.succeededFuture(revision()) : Future.failedFuture(EtcdError.NO_LEADER.exception());
     }
 
     @Override

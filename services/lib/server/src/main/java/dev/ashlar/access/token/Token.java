@@ -81,6 +81,11 @@ public record Token(String name, List<Grant> grants, Map<String, List<Grant>> ke
         return may(keyOrPrefix, true);
     }
 
+    /** Whether it may write at least one key. */
+    public boolean mayWriteSomething() {
+        return grants.stream().anyMatch(grant -> grant.role() != Role.READ);
+    }
+
     private boolean may(String keyOrPrefix, boolean write) {
         for (Grant grant : grants) {
             boolean permits =
