@@ -13,7 +13,6 @@ import jakarta.inject.Singleton;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -35,14 +34,17 @@ import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.forward.Forwarder;
+import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /internal/v1/etcd/{method}}: a request of etcd's API that another store has checked and sends to the leader.
  * The answer is the encoded message, or a status of 500 and above with the error's name in {@value #ERROR}. A store that
- * does not lead does nothing and answers {@code NO_LEADER}.
+ * does not lead does nothing and answers {@code NO_LEADER}, with the address of the leader.
  */
 @Singleton
 class EtcdRoute {
@@ -68,7 +70,10 @@ class EtcdRoute {
     /** Header with the number of the keyspace. */
     static final String KEYSPACE = "Ashlar-Keyspace";
 
-    private static final String ERROR = "Ashlar-Etcd-Error";
+    static final String ERROR = "Ashlar-Etcd-Error";
+
+    /** Size of the responses in a batch from which on its further reads are turned away. */
+    private static final int BATCH_READ_BYTES_MAX = 1 << 20;
 
     private static final Map<String, Method> METHODS =
             Arrays.stream(Method.values()).collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
@@ -77,13 +82,15 @@ class EtcdRoute {
     private final LeaderWork work;
     private final LocalKeyspaces local;
     private final Permissions permissions;
+    private final Leaders leaders;
 
     @Inject
-    EtcdRoute(Bodies bodies, LeaderWork work, LocalKeyspaces local, Permissions permissions) {
+    EtcdRoute(Bodies bodies, LeaderWork work, LocalKeyspaces local, Permissions permissions, Leaders leaders) {
         this.bodies = bodies;
         this.work = work;
         this.local = local;
         this.permissions = permissions;
+        this.leaders = leaders;
     }
 
     void register(@Observes Router router) {
@@ -92,11 +99,7 @@ class EtcdRoute {
                 .handler(routing -> handle(routing.request(), routing.pathParam("method")));
     }
 
-    /** The error in an answer; {@link EtcdError#TIMEOUT} when it names none that this version knows. */
-    static EtcdError errorIn(MultiMap headers) {
-        return errorNamed(headers.get(ERROR));
-    }
-
+    /** The error of a name; {@link EtcdError#TIMEOUT} when this version does not know it. */
     static EtcdError errorNamed(String name) {
         return Arrays.stream(EtcdError.values())
                 .filter(error -> error.name().equals(name))
@@ -120,7 +123,11 @@ class EtcdRoute {
                     if (answer.succeeded()) {
                         response.end(Buffer.buffer(answer.result()));
                     } else {
-                        response.putHeader(ERROR, errorOf(answer.cause()).name())
+                        EtcdError error = errorOf(answer.cause());
+                        if (error == EtcdError.NO_LEADER) {
+                            response.putHeader(Forwarder.NOT_LEADER, leaders.address(Replicas.KEYSPACES));
+                        }
+                        response.putHeader(ERROR, error.name())
                                 .setStatusCode(500)
                                 .end();
                     }
@@ -167,15 +174,26 @@ class EtcdRoute {
         }
     }
 
-    /** Answers when all calls have an answer. They are short, and changes are in the same entries of the log. */
+    /**
+     * Answers when all calls have an answer. They are short, and changes are in the same entries of the log. A read that
+     * is turned away gets {@code NO_LEADER}, on which every release sends it again.
+     */
     private Future<byte[]> calls(byte[] body, Asker sender) throws InvalidProtocolBufferException {
         List<Future<byte[]>> answers = new ArrayList<>();
+        Future<Long> readBytes = Future.succeededFuture(0L);
         for (ForwardedCall call : ForwardedCalls.parseFrom(body).getCallsList()) {
-            answers.add(answer(
-                    call.getMethod(),
-                    call.getKeyspace(),
-                    call.getRequest().toByteArray(),
-                    new Asker(call.getLogin(), call.getMember(), sender.isGone())));
+            if (call.getMethod().equals(Method.RANGE.name())) {
+                // One read after the other, so that each knows the size of those before it.
+                Future<Long> before = readBytes;
+                Future<byte[]> answer = before.compose(bytes -> bytes < BATCH_READ_BYTES_MAX
+                        ? answer(call, sender)
+                        : Future.failedFuture(EtcdError.NO_LEADER.exception()));
+                readBytes = answer.transform(read ->
+                        Future.succeededFuture(before.result() + (read.succeeded() ? read.result().length : 0)));
+                answers.add(answer);
+            } else {
+                answers.add(answer(call, sender));
+            }
         }
         return Future.join(answers).transform(all -> {
             ForwardedAnswers.Builder message = ForwardedAnswers.newBuilder();
@@ -189,6 +207,14 @@ class EtcdRoute {
             }
             return Future.succeededFuture(message.build().toByteArray());
         });
+    }
+
+    private Future<byte[]> answer(ForwardedCall call, Asker sender) {
+        return answer(
+                call.getMethod(),
+                call.getKeyspace(),
+                call.getRequest().toByteArray(),
+                new Asker(call.getLogin(), call.getMember(), sender.isGone()));
     }
 
     private Future<byte[]> answer(String name, int number, byte[] body, Asker asker) {

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
@@ -15,6 +16,9 @@ import io.vertx.core.http.HttpClientRequest;
  * <p>A store that is cut off or hangs answers nothing, while its connections look alive. Once its shard has another
  * leader, the store can only answer with what was decided before. It has {@link #GRACE_MS} to do so. Then the answer
  * counts as lost, and the connection is closed. A leader that hands over in order answers far sooner.
+ *
+ * <p>A request that nobody waits for any more is aborted too, so that the other store stops working on it. That happens
+ * only after a second: most requests end sooner by themselves, and keep their connection.
  *
  * <p>Not thread-safe: each event loop has an instance. No timer runs while no answer is awaited.
  */
@@ -49,8 +53,8 @@ final class AwaitedAnswers {
     }
 
     /** Adds a request, which stays until {@link #done}. */
-    Awaited add(HttpClientRequest request, int shard, String address) {
-        Awaited added = new Awaited(request, shard, address, leaders.node(shard));
+    Awaited add(HttpClientRequest request, int shard, String address, BooleanSupplier isAbandoned) {
+        Awaited added = new Awaited(request, shard, address, leaders.node(shard), isAbandoned);
         awaited.add(added);
         scheduleCheck();
         return added;
@@ -79,10 +83,14 @@ final class AwaitedAnswers {
         if (unreachable != null && nowNanos - unreachable < SILENT_NANOS) {
             return true;
         }
-        Long answered = answeredNanos.get(address);
         return awaited.stream()
                 .takeWhile(one -> nowNanos - one.sentNanos > SILENT_NANOS)
-                .anyMatch(one -> one.address.equals(address) && (answered == null || answered - one.sentNanos < 0));
+                .anyMatch(one -> one.address.equals(address) && hasAnsweredNothingSince(one));
+    }
+
+    private boolean hasAnsweredNothingSince(Awaited one) {
+        Long answered = answeredNanos.get(one.address);
+        return answered == null || answered - one.sentNanos < 0;
     }
 
     private void scheduleCheck() {
@@ -94,8 +102,16 @@ final class AwaitedAnswers {
 
     private void check() {
         scheduled = false;
+        long nowNanos = System.nanoTime();
         for (Awaited one : List.copyOf(awaited)) {
-            if (!leaders.hasMovedFrom(one.shard, one.address, one.leaderBefore)) {
+            if (nowNanos - one.sentNanos > SILENT_NANOS && one.isAbandoned.getAsBoolean()) {
+                if (hasAnsweredNothingSince(one)) {
+                    // Otherwise impatient clients would hide that the store is silent.
+                    unreachable(one.address);
+                }
+                awaited.remove(one);
+                one.request.reset();
+            } else if (!leaders.hasMovedFrom(one.shard, one.address, one.leaderBefore)) {
                 one.checks = 0;
             } else if (++one.checks > CHECKS_MAX) {
                 awaited.remove(one);
@@ -111,15 +127,22 @@ final class AwaitedAnswers {
         private final int shard;
         private final String address;
         private final String leaderBefore;
+        private final BooleanSupplier isAbandoned;
         private final long sentNanos = System.nanoTime();
         /** Number of checks since the shard has another leader. */
         private int checks;
 
-        private Awaited(HttpClientRequest request, int shard, String address, String leaderBefore) {
+        private Awaited(
+                HttpClientRequest request,
+                int shard,
+                String address,
+                String leaderBefore,
+                BooleanSupplier isAbandoned) {
             this.request = request;
             this.shard = shard;
             this.address = address;
             this.leaderBefore = leaderBefore;
+            this.isAbandoned = isAbandoned;
         }
     }
 }

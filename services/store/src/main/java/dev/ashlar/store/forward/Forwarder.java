@@ -1,9 +1,12 @@
 package dev.ashlar.store.forward;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -11,11 +14,14 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.store.config.StoreMemory;
 
 /**
  * Client for requests to other stores.
@@ -33,6 +39,9 @@ import dev.ashlar.common.Limits;
  */
 @Singleton
 public class Forwarder {
+    /** On the response to a forwarded request: nothing was executed. The value is the leader's address, or empty. */
+    public static final CharSequence NOT_LEADER = HttpHeaders.createOptimized("Ashlar-Not-Leader");
+
     private static final int CONNECTIONS_PER_STORE_MAX = 512;
     private static final int WAITING_PER_STORE_MAX = 4_096;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -43,11 +52,17 @@ public class Forwarder {
     private final Vertx vertx;
     private final Access access;
     private final Leaders leaders;
+    private final Account memory;
     private final ThreadLocal<HttpClient> clients = ThreadLocal.withInitial(this::client);
     private final ThreadLocal<AwaitedAnswers> answers = ThreadLocal.withInitial(this::answers);
 
     @Inject
-    Forwarder(Vertx vertx, Access access, Leaders leaders) {
+    Forwarder(Vertx vertx, Access access, Leaders leaders, StoreMemory memory) {
+        this(vertx, access, leaders, memory.budget().peers());
+    }
+
+    Forwarder(Vertx vertx, Access access, Leaders leaders, Account memory) {
+        this.memory = memory;
         this.vertx = vertx;
         this.access = access;
         this.leaders = leaders;
@@ -62,8 +77,12 @@ public class Forwarder {
         return leaders.address(shard, answers.get()::isSilent);
     }
 
+    String nameOf(String address) {
+        return leaders.nameOf(address);
+    }
+
     /**
-     * Sends a request and reports the result.
+     * Sends a request and reports the result. The caller accounts for the memory of the response.
      *
      * @param shard whose leader is to answer
      * @param address {@code host:port} of that leader
@@ -78,13 +97,46 @@ public class Forwarder {
             MultiMap headers,
             Buffer body,
             Consumer<Forwarded> result) {
+        Protocol.Message message = new Protocol.Message(method, uri, headers, body);
+        exchange(shard, address, message, () -> false, HttpClientResponse::body, result);
+    }
+
+    /**
+     * Sends a message of the {@link LeaderClient}. A large response is read only when the memory budget has room for it,
+     * and counts until the callback returns.
+     *
+     * @param isAbandoned whether the request may be aborted, which tells the other store to stop working on it
+     */
+    void send(
+            int shard,
+            String address,
+            Protocol.Message message,
+            BooleanSupplier isAbandoned,
+            Consumer<Forwarded> result) {
+        ReservedBody body = new ReservedBody(memory);
+        exchange(shard, address, message, isAbandoned, body::read, forwarded -> {
+            try (body) {
+                result.accept(forwarded);
+            }
+        });
+    }
+
+    private void exchange(
+            int shard,
+            String address,
+            Protocol.Message message,
+            BooleanSupplier isAbandoned,
+            Function<HttpClientResponse, Future<Buffer>> readBody,
+            Consumer<Forwarded> result) {
+        MultiMap headers = message.headers();
+        Buffer body = message.body();
         access.sign(headers);
         int colon = address.lastIndexOf(':');
         RequestOptions options = new RequestOptions()
-                .setMethod(method)
+                .setMethod(message.method())
                 .setHost(address.substring(0, colon))
                 .setPort(Integer.parseInt(address, colon + 1, address.length(), 10))
-                .setURI(uri)
+                .setURI(message.uri())
                 .setConnectTimeout(CONNECT_TIMEOUT_MS)
                 .setIdleTimeout(ANSWER_TIMEOUT_MS);
         access.request(clients.get(), options).onComplete(connected -> {
@@ -96,9 +148,9 @@ public class Forwarder {
             HttpClientRequest request = connected.result();
             request.headers().addAll(headers);
             AwaitedAnswers waiting = answers.get();
-            AwaitedAnswers.Awaited awaited = waiting.add(request, shard, address);
+            AwaitedAnswers.Awaited awaited = waiting.add(request, shard, address, isAbandoned);
             (body == null ? request.send() : request.send(body))
-                    .compose(response -> response.body().map(bytes -> answered(response, bytes)))
+                    .compose(response -> readBody.apply(response).map(bytes -> answered(response, bytes)))
                     .onComplete(answer -> {
                         waiting.done(awaited, answer.succeeded());
                         result.accept(

@@ -1,10 +1,10 @@
 package dev.ashlar.store.forward;
 
+import java.util.function.LongSupplier;
+
 import io.vertx.core.Vertx;
 
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Wait of one request for a shard without a leader. An election, or a leadership that moves to another store, costs the
@@ -17,15 +17,16 @@ public final class LeaderWait {
 
     private final Vertx vertx;
     private final long waitMsMax;
+    private final LongSupplier nanoClock;
     private long sinceNanos;
     private boolean begun;
 
-    /** Creates a wait of at most {@link Limits#LEADER_WAIT_MS}. */
-    public LeaderWait(Vertx vertx) {
-        this(vertx, Limits.LEADER_WAIT_MS);
+    public LeaderWait(Vertx vertx, long waitMsMax) {
+        this(vertx, waitMsMax, System::nanoTime);
     }
 
-    public LeaderWait(Vertx vertx, long waitMsMax) {
+    LeaderWait(Vertx vertx, long waitMsMax, LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
         this.vertx = vertx;
         this.waitMsMax = waitMsMax;
     }
@@ -35,10 +36,7 @@ public final class LeaderWait {
      * lead.
      */
     public static ApiException noLeader(int shard, String why) {
-        return new ApiException(
-                ErrorCode.NO_LEADER,
-                "shard " + shard + " has no leader that can be reached: " + why + ". Nothing was changed",
-                1_000);
+        return Failure.noLeader(shard, why).httpError();
     }
 
     /**
@@ -47,7 +45,7 @@ public final class LeaderWait {
      * @return false when the request has waited as long as it may; the task then does not run
      */
     public boolean retry(Runnable task) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = nanoClock.getAsLong();
         if (!begun) {
             begun = true;
             sinceNanos = nowNanos;

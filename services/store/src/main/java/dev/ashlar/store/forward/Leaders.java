@@ -7,6 +7,7 @@ import jakarta.inject.Singleton;
 
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ShardInfo;
+import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -56,6 +57,16 @@ public class Leaders {
         return reported.isEmpty() || silent.test(reported)
                 ? anyVoter(shard, silent).orElse(reported)
                 : reported;
+    }
+
+    /** Name of the store at an API address; the address itself while the map does not have it. */
+    String nameOf(String address) {
+        for (StoreInfo store : map.state().stores()) {
+            if (store.httpAddress().equals(address)) {
+                return store.name();
+            }
+        }
+        return address;
     }
 
     /** Node id of a shard's leader as far as this store knows, possibly this node; empty when it knows none. */

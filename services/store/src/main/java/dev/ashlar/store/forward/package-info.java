@@ -1,8 +1,12 @@
 /**
- * Requests to other stores: the address of each shard's leader, and the connections to it.
+ * The path of a request to the leader of its shard, for both APIs.
  *
- * <p>{@link dev.ashlar.store.forward.Forwarder} sends a request once over a pooled connection and reports exactly what
- * happened to it. The caller decides whether to retry, since it knows which requests may be sent twice. Event loops
- * only.
+ * <p>{@link dev.ashlar.store.forward.LeaderClient} is the entry. It executes a request on this store or forwards it,
+ * batches, and retries what is safe to retry. Each family of requests brings a {@link dev.ashlar.store.forward.Protocol},
+ * which only translates.
+ *
+ * <p>Below it, {@link dev.ashlar.store.forward.Leaders} knows the address of each leader, and
+ * {@link dev.ashlar.store.forward.Forwarder} sends one HTTP request once and reports exactly what happened to it. Event
+ * loops only.
  */
 package dev.ashlar.store.forward;

@@ -1,8 +1,10 @@
 package dev.ashlar.store.http;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -13,7 +15,11 @@ import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.forward.LeaderWait;
+import dev.ashlar.store.forward.Deadlines;
+import dev.ashlar.store.forward.Failure;
+import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.Protocol;
+import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.FencingToken;
 
 /**
@@ -22,8 +28,6 @@ import dev.ashlar.store.kv.FencingToken;
  * {@link #onLoop} may be called from elsewhere.
  */
 final class Exchange extends Deadlines.Entry {
-    static final String NOT_CONFIRMED = "the write was not confirmed in time";
-
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Context context;
@@ -31,11 +35,6 @@ final class Exchange extends Deadlines.Entry {
     private final int shard;
     private Optional<WaitingRead> waiting = Optional.empty();
     private boolean answered;
-    private boolean sentElsewhere;
-    /** An earlier try got no answer, and may have been applied. */
-    private boolean perhapsDone;
-
-    private final LeaderWait leaderWait;
 
     Exchange(HttpServerRequest request, Context context, String key, int shard) {
         this.request = request;
@@ -43,7 +42,6 @@ final class Exchange extends Deadlines.Entry {
         this.context = context;
         this.key = key;
         this.shard = shard;
-        this.leaderWait = new LeaderWait(context.owner());
     }
 
     HttpServerRequest request() {
@@ -54,30 +52,12 @@ final class Exchange extends Deadlines.Entry {
         return request.method();
     }
 
-    boolean isWrite() {
-        return method().equals(HttpMethod.PUT) || method().equals(HttpMethod.DELETE);
-    }
-
     String key() {
         return key;
     }
 
     int shard() {
         return shard;
-    }
-
-    /**
-     * Begins a write anew that may have been applied, when that is safe: under an idempotency key the shard applies it
-     * once, and gives the first answer again.
-     *
-     * @return false when the write has no such key, or has waited as long as it may; then nothing will run
-     */
-    boolean repeats(Runnable again) {
-        if (idempotencyKey().isEmpty()) {
-            return false;
-        }
-        perhapsDone = true;
-        return waitsForLeader(again);
     }
 
     /**
@@ -106,6 +86,11 @@ final class Exchange extends Deadlines.Entry {
         return answered;
     }
 
+    /** Whether nobody waits for a result any more. */
+    boolean isCancelled() {
+        return answered || response.closed();
+    }
+
     /** The same request once more, for a read that waited. */
     Exchange again() {
         return new Exchange(request, context, key, shard);
@@ -123,27 +108,6 @@ final class Exchange extends Deadlines.Entry {
         answered = true;
         done();
         return true;
-    }
-
-    /** Notes that a write has left for the log or another store: from now on its outcome may be unknown. */
-    void markSent() {
-        sentElsewhere = true;
-    }
-
-    /** Notes that what left was turned away, and nothing was changed. */
-    void markTurnedAway() {
-        sentElsewhere = false;
-    }
-
-    /**
-     * Runs a task when there may be a leader, unless the request is answered by then; false when there is no time left.
-     */
-    boolean waitsForLeader(Runnable again) {
-        return leaderWait.retry(() -> {
-            if (!answered) {
-                again.run();
-            }
-        });
     }
 
     /** Takes the right to answer. False when somebody has, or nobody waits any more. */
@@ -181,16 +145,27 @@ final class Exchange extends Deadlines.Entry {
         response.end();
     }
 
-    /** Whether an answer with this code says that nothing was done, which is true of the last try alone. */
-    boolean hidesAnEarlierTry(int status) {
-        return perhapsDone && (status == 429 || status == 503);
+    /** Has the leader execute a request. One that another store has forwarded is never forwarded again. */
+    <Q, R> void send(LeaderClient leader, Protocol<Q, R> protocol, Q request, Consumer<Result.Served<R>> served) {
+        boolean isForwarded = isForwarded();
+        Future<Result<R>> result = isForwarded
+                ? leader.serve(protocol, shard, request)
+                : leader.send(protocol, shard, request, this::isCancelled);
+        result.onSuccess(last -> {
+            switch (last) {
+                case Result.Served<R> value -> served.accept(value);
+                case Result.Failed<R>(Failure failure) -> {
+                    if (isForwarded && !answered && failure.kind() == Failure.Kind.NO_LEADER) {
+                        response.putHeader(Headers.NOT_LEADER, leader.leaderOf(shard));
+                    }
+                    fail(failure.httpError());
+                }
+            }
+        });
     }
 
     /** Answers with a problem, unless it has been answered. */
-    void fail(ApiException cause) {
-        ApiException problem = hidesAnEarlierTry(cause.code().status())
-                ? unknownOutcome("an earlier try of the write got no answer, and now " + cause.getMessage())
-                : cause;
+    void fail(ApiException problem) {
         if (claim()) {
             response.headers().set(Headers.SHARD, Integer.toString(shard));
             ProblemAnswer.send(request, problem);
@@ -201,25 +176,9 @@ final class Exchange extends Deadlines.Entry {
         fail(new ApiException(code, detail));
     }
 
-    /** The text of a timeout: a client must know whether it may simply try again. */
-    ApiException unknownOutcome(String why) {
-        return unknownOutcome(why, idempotencyKey().isPresent());
-    }
-
-    static ApiException unknownOutcome(String why, boolean hasIdempotencyKey) {
-        String retry = hasIdempotencyKey
-                ? "A retry with the same Idempotency-Key is safe."
-                : "Read the key before writing again, or use an Idempotency-Key to make retries safe.";
-        return new ApiException(
-                ErrorCode.TIMEOUT, why + "; the outcome is unknown: the write may take effect, or not. " + retry);
-    }
-
+    /** Only reads have this deadline. The {@link LeaderClient} limits a write, since it knows whether it was sent. */
     @Override
     protected void expired() {
-        if (isWrite() && (sentElsewhere || perhapsDone)) {
-            fail(unknownOutcome(NOT_CONFIRMED));
-        } else {
-            fail(new ApiException(ErrorCode.NO_LEADER, "no leader of shard " + shard + " answered in time", 1_000));
-        }
+        fail(Failure.expired(shard).httpError());
     }
 }

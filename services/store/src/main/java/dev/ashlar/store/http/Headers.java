@@ -8,6 +8,8 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 
+import dev.ashlar.store.forward.Forwarder;
+
 /** Names of headers, and values that do not change, ready to be written. */
 public final class Headers {
     public static final CharSequence SHARD = HttpHeaders.createOptimized("Ashlar-Shard");
@@ -21,7 +23,7 @@ public final class Headers {
     /** On a request: the store that forwarded it. Such a request is not forwarded again. */
     public static final CharSequence FORWARDED = HttpHeaders.createOptimized("Ashlar-Forwarded");
     /** On a 503 to a forwarded request: nothing was done here; the value is the leader's address when it is known. */
-    public static final CharSequence NOT_LEADER = HttpHeaders.createOptimized("Ashlar-Not-Leader");
+    public static final CharSequence NOT_LEADER = Forwarder.NOT_LEADER;
 
     public static final CharSequence IDEMPOTENCY_KEY = HttpHeaders.createOptimized("Idempotency-Key");
     /** On a write: {@code name=token} of a lock that its writer must still hold. */

@@ -22,6 +22,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.ContentTypes;
 import dev.ashlar.store.kv.Keys;
 import dev.ashlar.store.kv.KvCommand;
@@ -53,7 +54,7 @@ public class KvRoute {
     private final Feed feed;
     private final ConnectionDrain connectionDrain;
     private final AccessRoute access;
-    private final WriteDeadlines deadlines;
+    private final RequestDeadlines deadlines;
 
     @Inject
     KvRoute(
@@ -65,7 +66,7 @@ public class KvRoute {
             Feed feed,
             ConnectionDrain connectionDrain,
             AccessRoute access,
-            WriteDeadlines deadlines) {
+            RequestDeadlines deadlines) {
         this.connectionDrain = connectionDrain;
         this.access = access;
         this.deadlines = deadlines;
@@ -160,19 +161,14 @@ public class KvRoute {
         KvCommand.Put empty = new KvCommand.Put(exchange.key(), new byte[0], contentType, precondition, ttlMs);
         bodies.read(
                 request,
-                value -> {
-                    deadlines.add(exchange, System.nanoTime());
-                    writes.write(
-                            exchange, new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs), value);
-                },
+                value ->
+                        writes.write(exchange, new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs)),
                 exchange::fail);
     }
 
     private void delete(Exchange exchange, Precondition precondition) {
         QueryString.parse(exchange.request().query(), Set.of());
-        KvCommand command = new KvCommand.Delete(exchange.key(), precondition);
-        deadlines.add(exchange, System.nanoTime());
-        writes.write(exchange, command, null);
+        writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition));
     }
 
     /** The key in a path. Throws an {@link ApiException} when it is not valid. */

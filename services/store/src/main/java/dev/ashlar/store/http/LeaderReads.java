@@ -13,6 +13,7 @@ import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 
@@ -34,11 +35,11 @@ public class LeaderReads {
 
     private final Vertx vertx;
     private final Reads reads;
-    private final WriteDeadlines deadlines;
+    private final RequestDeadlines deadlines;
     private final Membership membership;
 
     @Inject
-    LeaderReads(Vertx vertx, Reads reads, WriteDeadlines deadlines, Membership membership) {
+    LeaderReads(Vertx vertx, Reads reads, RequestDeadlines deadlines, Membership membership) {
         this.vertx = vertx;
         this.reads = reads;
         this.deadlines = deadlines;

@@ -23,26 +23,30 @@ import dev.ashlar.access.load.ConcurrencyLimit;
 import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.key.ShardHash;
-import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.forward.Deadlines;
+import dev.ashlar.store.forward.Failure;
+import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.RequestDeadlines;
+import dev.ashlar.store.forward.Result;
+import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.kv.ContentTypes;
 import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Answers to the most frequent requests, for the {@link Shortcut}: a linearizable read of a key without a ttl, and a put at its
- * leader, both without parameters and conditions.
+ * The fast path of the most frequent requests, for the {@link Shortcut}: a linearizable read of a key without a ttl from the
+ * local replica, and a put on any store, both without parameters and conditions.
  *
- * <p>Only success is answered here, with the bytes that {@link Reads} and {@link Writes} would send. Whatever is refused, missing
- * or for another store is given back, so every error has one source. The exception is a put whose outcome is unknown, which must
- * not be tried again. On event loops.
+ * <p>Success is answered with the bytes that {@link Reads} and {@link Writes} would send. Whatever is invalid, refused or
+ * missing is given back, so these errors have one source. A put for which the {@link LeaderClient} has failed is not
+ * given back: it has used up its time, and may have been applied. On event loops.
  */
 @Singleton
 class PlainRequests implements Shortcut.Taker {
@@ -52,7 +56,9 @@ class PlainRequests implements Shortcut.Taker {
     private final AccessRoute access;
     private final ConcurrencyLimit limit;
     private final ConnectionDrain drain;
-    private final WriteDeadlines deadlines;
+    private final RequestDeadlines deadlines;
+    private final LeaderClient leader;
+    private final CommandProtocol commands;
     private final RequestMetrics metrics;
     private final Counter answered;
     private final int valueBytesMax;
@@ -64,7 +70,9 @@ class PlainRequests implements Shortcut.Taker {
             Membership membership,
             AccessRoute access,
             ConnectionDrain drain,
-            WriteDeadlines deadlines,
+            RequestDeadlines deadlines,
+            LeaderClient leader,
+            CommandProtocol commands,
             RequestMetrics metrics,
             MeterRegistry registry,
             StoreConfig config) {
@@ -78,6 +86,8 @@ class PlainRequests implements Shortcut.Taker {
         this.limit = access.limit();
         this.drain = drain;
         this.deadlines = deadlines;
+        this.leader = leader;
+        this.commands = commands;
         this.metrics = metrics;
         this.valueBytesMax = config.valueBytesMax();
     }
@@ -120,10 +130,13 @@ class PlainRequests implements Shortcut.Taker {
     private Optional<Request> admit(Channel channel, RequestHead head, byte[] body, Shortcut.Reply reply) {
         String key = KvRoute.key(head.target());
         int shards = map.shards();
-        Replica replica = shards == 0 ? null : replicas.of(ShardHash.shardOf(key, shards));
+        if (shards == 0) {
+            return Optional.empty();
+        }
+        int shard = ShardHash.shardOf(key, shards);
+        Replica replica = replicas.of(shard);
         boolean isPut = isPut(head);
-        if (replica == null
-                || !(replica.leads() || (!isPut && replica.mayAnswerReads()))
+        if (!(isPut || (replica != null && (replica.leads() || replica.mayAnswerReads())))
                 || drain.asked()
                 || !access.passesAgain(
                         channel, head.authorization(), isPut ? new Permission.Write(key) : new Permission.Read(key))) {
@@ -133,7 +146,7 @@ class PlainRequests implements Shortcut.Taker {
                 ? new Put(
                         channel,
                         reply,
-                        replica,
+                        shard,
                         new KvCommand.Put(
                                 key,
                                 body,
@@ -145,42 +158,30 @@ class PlainRequests implements Shortcut.Taker {
     }
 
     /** A request that has a place within the concurrency limit, on its way to exactly one outcome. */
-    private abstract class Request extends Deadlines.Entry {
-        final Replica replica;
-        private final Channel channel;
+    private abstract class Request {
+        final Channel channel;
+        final int shard;
+        final long beganNanos = System.nanoTime();
         private final Shortcut.Reply reply;
-        private final long beganNanos = System.nanoTime();
-        private boolean isOver;
 
-        Request(Channel channel, Shortcut.Reply reply, Replica replica) {
+        Request(Channel channel, Shortcut.Reply reply, int shard) {
             this.channel = channel;
             this.reply = reply;
-            this.replica = replica;
+            this.shard = shard;
         }
 
         abstract void run();
 
-        /** Must be called before the request waits for the engine. */
-        final void limitTime() {
+        /** Runs a step at once in the Vert.x context of the connection, which timers and callbacks need. */
+        final void inContext(Runnable step) {
             channel.pipeline()
                     .get(VertxHandler.class)
                     .getConnection()
                     .getContext()
-                    .dispatch(() -> deadlines.add(this, beganNanos));
-        }
-
-        /** Runs a step on the event loop, unless the request is over by then. Any thread. */
-        final void onLoop(Runnable step) {
-            channel.eventLoop().execute(() -> {
-                if (!isOver) {
-                    step.run();
-                }
-            });
+                    .dispatch(step);
         }
 
         private long end() {
-            isOver = true;
-            done();
             long nowNanos = System.nanoTime();
             limit.ended(nowNanos - beganNanos, nowNanos);
             return nowNanos - beganNanos;
@@ -197,13 +198,13 @@ class PlainRequests implements Shortcut.Taker {
                     .append(status)
                     .append(' ')
                     .append(HttpResponseStatus.valueOf(status).reasonPhrase());
-            return head.append(Freshness.lines()).append("\r\nAshlar-Shard: ").append(replica.shard());
+            return head.append(Freshness.lines()).append("\r\nAshlar-Shard: ").append(shard);
         }
 
-        final StringBuilder served(int status, long revision) {
+        final StringBuilder served(int status, String store, long revision) {
             return head(status)
                     .append("\r\nAshlar-Served-By: ")
-                    .append(membership.name())
+                    .append(store)
                     .append("\r\nAshlar-Revision: ")
                     .append(revision);
         }
@@ -217,10 +218,12 @@ class PlainRequests implements Shortcut.Taker {
     }
 
     private final class Get extends Request {
+        private final Replica replica;
         private final String key;
 
         Get(Channel channel, Shortcut.Reply reply, Replica replica, String key) {
-            super(channel, reply, replica);
+            super(channel, reply, replica.shard());
+            this.replica = replica;
             this.key = key;
         }
 
@@ -229,8 +232,30 @@ class PlainRequests implements Shortcut.Taker {
             if (replica.group().leaseValid()) {
                 read();
             } else {
-                limitTime();
-                replica.group().readBarrier(() -> onLoop(this::read), failure -> onLoop(this::giveBack));
+                Barrier barrier = new Barrier();
+                inContext(() -> deadlines.add(barrier, beganNanos));
+                replica.group().readBarrier(() -> barrier.end(this::read), failure -> barrier.end(this::giveBack));
+            }
+        }
+
+        /** The wait for the read index, which ends once: by the engine or by the deadline. */
+        private final class Barrier extends Deadlines.Entry {
+            private boolean isOver;
+
+            /** Any thread. */
+            void end(Runnable next) {
+                channel.eventLoop().execute(() -> {
+                    if (!isOver) {
+                        isOver = true;
+                        done();
+                        next.run();
+                    }
+                });
+            }
+
+            @Override
+            protected void expired() {
+                end(Get.this::giveBack);
             }
         }
 
@@ -245,70 +270,56 @@ class PlainRequests implements Shortcut.Taker {
         }
 
         private void answer(Item item) {
-            StringBuilder head = served(200, replica.kv().revision())
+            StringBuilder head = served(200, membership.name(), replica.kv().revision())
                     .append("\r\nAshlar-Consistency: linearizable\r\netag: ")
                     .append(Writes.etag(item.revision()));
             Headers.valueType(head, item.contentType());
             answer(RequestMetrics.Kind.GET, 200, head, item.value());
         }
-
-        @Override
-        protected void expired() {
-            giveBack();
-        }
     }
 
-    private final class Put extends Request implements KvCallback {
+    private final class Put extends Request {
         private final KvCommand.Put put;
 
-        Put(Channel channel, Shortcut.Reply reply, Replica replica, KvCommand.Put put) {
-            super(channel, reply, replica);
+        Put(Channel channel, Shortcut.Reply reply, int shard, KvCommand.Put put) {
+            super(channel, reply, shard);
             this.put = put;
         }
 
         @Override
         void run() {
-            limitTime();
-            replica.group()
-                    .submit(KvSubmission.of(
-                            put, replicas.format(), replica.nowMs(), Optional.empty(), Optional.empty(), this));
+            inContext(() -> leader.send(commands, shard, CommandCall.of(put), () -> !channel.isActive())
+                    .onSuccess(this::respond));
         }
 
-        @Override
-        public void applied(KvResult result) {
-            onLoop(result instanceof KvResult.Written written ? () -> answer(written) : this::giveBack);
+        private void respond(Result<KvResult> result) {
+            switch (result) {
+                case Result.Served<KvResult>(KvResult.Written written, String store) -> respond(written, store);
+                case Result.Served<KvResult> _ -> giveBack();
+                case Result.Failed<KvResult>(Failure failure) -> respond(failure.httpError());
+            }
         }
 
-        private void answer(KvResult.Written written) {
+        private void respond(KvResult.Written written, String store) {
             int status = written.created() ? 201 : 200;
-            StringBuilder head = served(status, written.revision())
+            StringBuilder head = served(status, store, written.revision())
                     .append("\r\netag: ")
                     .append(Writes.etag(written.revision()))
                     .append("\r\ncontent-type: application/json");
+            answer(RequestMetrics.Kind.PUT, status, head, JsonText.written(put.key(), written.revision(), shard));
+        }
+
+        private void respond(ApiException problem) {
+            int status = problem.code().status();
+            StringBuilder head = head(status).append("\r\ncontent-type: ").append(ProblemAnswer.MEDIA_TYPE);
+            long retryAfterS = ProblemAnswer.retryAfterS(problem);
+            if (retryAfterS >= 0) {
+                head.append("\r\nretry-after: ").append(retryAfterS);
+            }
             answer(
                     RequestMetrics.Kind.PUT,
                     status,
                     head,
-                    JsonText.written(put.key(), written.revision(), replica.shard()));
-        }
-
-        @Override
-        public void failed(Command.Failure failure) {
-            onLoop(failure == Command.Failure.UNKNOWN ? () -> unknown(Writes.LEADERSHIP_LOST) : this::giveBack);
-        }
-
-        @Override
-        protected void expired() {
-            unknown(Exchange.NOT_CONFIRMED);
-        }
-
-        private void unknown(String why) {
-            ApiException problem = Exchange.unknownOutcome(why, false);
-            int status = problem.code().status();
-            answer(
-                    RequestMetrics.Kind.PUT,
-                    status,
-                    head(status).append("\r\ncontent-type: ").append(ProblemAnswer.MEDIA_TYPE),
                     ProblemAnswer.body(problem.code(), problem.getMessage()).getBytes(StandardCharsets.UTF_8));
         }
     }

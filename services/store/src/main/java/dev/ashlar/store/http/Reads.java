@@ -1,16 +1,26 @@
 package dev.ashlar.store.http;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.Failure;
+import dev.ashlar.store.forward.Forwarded;
+import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.Protocol;
+import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.Item;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
@@ -35,13 +45,14 @@ public class Reads {
     private static final Logger LOG = Logger.getLogger(Reads.class);
 
     private final Replicas replicas;
-    private final LeaderForwarder toLeader;
+    private final LeaderClient leader;
     private final Membership membership;
+    private final ReadProtocol protocol = new ReadProtocol();
 
     @Inject
-    Reads(Replicas replicas, LeaderForwarder toLeader, Membership membership) {
+    Reads(Replicas replicas, LeaderClient leader, Membership membership) {
         this.replicas = replicas;
-        this.toLeader = toLeader;
+        this.leader = leader;
         this.membership = membership;
     }
 
@@ -50,57 +61,111 @@ public class Reads {
         void answer(Exchange exchange, ReadOptions options, Replica replica) throws IOException;
     }
 
+    /** @param isKey whether the read is of the exchange's key, which a follower may serve */
+    private record Read(Exchange exchange, ReadOptions options, Source source, boolean isKey) {}
+
     /** Reads the exchange's key. On the event loop of the request. */
     void read(Exchange exchange, ReadOptions options) {
-        Replica replica = replicas.of(exchange.shard());
-        if (replica == null || options.stale() || replica.leads() || !replica.mayAnswerReads()) {
-            read(exchange, options, this::item);
-            return;
-        }
-        replica.group()
-                .readBarrier(
-                        () -> exchange.onLoop(() -> serveAsFollower(exchange, options, replica)),
-                        failure -> exchange.onLoop(() -> askLeader(exchange, options)));
-    }
-
-    private void askLeader(Exchange exchange, ReadOptions options) {
-        toLeader.send(exchange, null, () -> read(exchange, options));
-    }
-
-    private void serveAsFollower(Exchange exchange, ReadOptions options, Replica replica) {
-        if (exchange.isAnswered()) {
-            return;
-        }
-        try {
-            Optional<Item> item = replica.kv().get(exchange.key());
-            if (item.isEmpty() || item.get().expiresAtMs() == 0) {
-                answer(exchange, options, replica, item);
-                return;
-            }
-        } catch (IOException unreadable) {
-            LOG.errorf("shard %d cannot be read: %s", exchange.shard(), unreadable.getMessage());
-        }
-        askLeader(exchange, options);
+        send(new Read(exchange, options, this::item, true));
     }
 
     /** Reads something else of the exchange's shard, which the leader answers. On the event loop of the request. */
     void read(Exchange exchange, ReadOptions options, Source source) {
-        Replica replica = replicas.of(exchange.shard());
-        if (replica == null || (options.stale() && !replica.votes())) {
-            toLeader.send(exchange, null, () -> read(exchange, options, source));
-        } else if (options.stale()) {
-            stale(exchange, options, replica, source);
-        } else if (replica.group().leaseValid()) {
-            serve(exchange, options, replica, source);
-        } else if (replica.leads()) {
-            replica.group()
-                    .readBarrier(
-                            () -> exchange.onLoop(() -> serve(exchange, options, replica, source)),
-                            failure -> exchange.onLoop(
-                                    () -> toLeader.send(exchange, null, () -> read(exchange, options, source))));
-        } else {
-            toLeader.send(exchange, null, () -> read(exchange, options, source));
+        send(new Read(exchange, options, source, false));
+    }
+
+    private void send(Read read) {
+        Exchange exchange = read.exchange();
+        exchange.send(leader, protocol, read, served -> served.value()
+                .ifPresent(response -> Relay.respond(exchange, response)));
+    }
+
+    /**
+     * Reads as requests for the leader. Each is forwarded as the client's own HTTP request, since its response may be
+     * large. The result is the other store's response, or empty when this store has responded to the client.
+     */
+    private final class ReadProtocol implements Protocol<Read, Optional<Forwarded.Answered>> {
+        @Override
+        public Effect effect(Read read) {
+            return Effect.READ;
         }
+
+        @Override
+        public Optional<Future<List<Result<Optional<Forwarded.Answered>>>>> executeHere(int shard, List<Read> reads) {
+            return serveHere(reads.getFirst())
+                    .map(served -> served.map(isServed -> List.of(
+                            isServed
+                                    ? new Result.Served<>(Optional.empty(), membership.name())
+                                    : new Result.Failed<>(Failure.noLeader(shard, "leadership is moving")))));
+        }
+
+        @Override
+        public OptionalInt batchBytes(Read read) {
+            return OptionalInt.empty();
+        }
+
+        @Override
+        public Message encode(int shard, List<Read> reads) {
+            return Relay.request(reads.getFirst().exchange().request(), membership.name());
+        }
+
+        @Override
+        public Optional<List<Result<Optional<Forwarded.Answered>>>> decode(
+                int shard, List<Read> reads, Forwarded.Answered response, String store) {
+            return Optional.of(List.of(new Result.Served<>(Optional.of(response), store)));
+        }
+    }
+
+    /** Whether the local replica has served a read; empty when it cannot even try. */
+    private Optional<Future<Boolean>> serveHere(Read read) {
+        Replica replica = replicas.of(read.exchange().shard());
+        if (replica == null || (read.options().stale() && !replica.votes())) {
+            return Optional.empty();
+        }
+        if (read.options().stale()) {
+            stale(read.exchange(), read.options(), replica, read.source());
+            return Optional.of(Future.succeededFuture(true));
+        }
+        if (replica.group().leaseValid()) {
+            return Optional.of(Future.succeededFuture(serveAsLeader(read, replica)));
+        }
+        if (replica.leads()) {
+            return Optional.of(afterBarrier(read, replica, () -> serveAsLeader(read, replica)));
+        }
+        return read.isKey() && replica.mayAnswerReads()
+                ? Optional.of(afterBarrier(read, replica, () -> serveAsFollower(read, replica)))
+                : Optional.empty();
+    }
+
+    private static Future<Boolean> afterBarrier(Read read, Replica replica, BooleanSupplier serve) {
+        Promise<Boolean> isServed = Promise.promise();
+        replica.group()
+                .readBarrier(
+                        () -> read.exchange().onLoop(() -> isServed.complete(serve.getAsBoolean())),
+                        failure -> read.exchange().onLoop(() -> isServed.complete(false)));
+        return isServed.future();
+    }
+
+    private boolean serveAsLeader(Read read, Replica replica) {
+        serve(read.exchange(), read.options(), replica, read.source());
+        return true;
+    }
+
+    private boolean serveAsFollower(Read read, Replica replica) {
+        Exchange exchange = read.exchange();
+        if (exchange.isAnswered()) {
+            return true;
+        }
+        try {
+            Optional<Item> item = replica.kv().get(exchange.key());
+            if (item.isEmpty() || item.get().expiresAtMs() == 0) {
+                answer(exchange, read.options(), replica, item);
+                return true;
+            }
+        } catch (IOException unreadable) {
+            LOG.errorf("shard %d cannot be read: %s", exchange.shard(), unreadable.getMessage());
+        }
+        return false;
     }
 
     private void stale(Exchange exchange, ReadOptions options, Replica replica, Source source) {

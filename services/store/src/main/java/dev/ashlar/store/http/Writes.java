@@ -1,129 +1,64 @@
 package dev.ashlar.store.http;
 
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.raft.Command;
-import dev.ashlar.store.kv.KvCallback;
+import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.Result;
+import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.membership.Membership;
-import dev.ashlar.store.replica.Replica;
-import dev.ashlar.store.replica.Replicas;
 
 /**
- * The way of a write, once it is known to be valid.
- *
- * <ol>
- *   <li>This store leads the shard: submit the command; it joins the batch of the shard's next log entry. Else hand the
- *       request to the leader.
- *   <li>The state machine tells the result on the engine thread, after the entry is on the disks of a majority and
- *       applied here; the answer is written back on the event loop.
- *   <li>Not the leader after all: nothing was appended, so the request goes to the leader. Leadership lost with the entry
- *       in the log: a write with an idempotency key is repeated, any other gets 504, since the outcome is unknown.
- * </ol>
+ * Puts and deletions of one key, once they are known to be valid. The {@link LeaderClient} takes the command to the log
+ * of its shard, and this class turns the result into a response. On the event loop of the request.
  */
 @Singleton
 public class Writes {
-    static final String LEADERSHIP_LOST = "the leader lost its leadership during the write";
-
-    private final Replicas replicas;
-    private final LeaderForwarder toLeader;
-    private final Membership membership;
+    private final LeaderClient leader;
+    private final CommandProtocol commands;
 
     @Inject
-    Writes(Replicas replicas, LeaderForwarder toLeader, Membership membership) {
-        this.replicas = replicas;
-        this.toLeader = toLeader;
-        this.membership = membership;
+    Writes(LeaderClient leader, CommandProtocol commands) {
+        this.leader = leader;
+        this.commands = commands;
     }
 
-    /** On the event loop of the request. */
-    void write(Exchange exchange, KvCommand command, byte[] body) {
-        Replica replica = replicas.of(exchange.shard());
-        if (replica == null || !replica.leads()) {
-            toLeader.send(exchange, body, () -> write(exchange, command, body));
-            return;
-        }
-        KvSubmission submission;
+    void write(Exchange exchange, KvCommand command) {
+        write(exchange, command, System.nanoTime());
+    }
+
+    private void write(Exchange exchange, KvCommand command, long beganNanos) {
+        CommandCall call;
         try {
-            submission = KvSubmission.of(
-                    command,
-                    replicas.format(),
-                    replica.nowMs(),
-                    exchange.idempotencyKey(),
-                    exchange.fence(),
-                    new Callback(exchange, command, body));
+            call = new CommandCall(command, exchange.idempotencyKey(), exchange.fence());
         } catch (ApiException refused) {
             exchange.fail(refused);
             return;
         }
-        exchange.markSent();
-        replica.group().submit(submission);
+        exchange.send(leader, commands, call, served -> respond(exchange, command, beganNanos, served));
     }
 
-    private final class Callback implements KvCallback {
-        private final Exchange exchange;
-        private final KvCommand command;
-        private final byte[] body;
-
-        Callback(Exchange exchange, KvCommand command, byte[] body) {
-            this.exchange = exchange;
-            this.command = command;
-            this.body = body;
-        }
-
-        @Override
-        public void applied(KvResult result) {
-            exchange.onLoop(() -> answer(exchange, command, body, result));
-        }
-
-        @Override
-        public void failed(Command.Failure failure) {
-            exchange.onLoop(() -> refuse(exchange, command, body, failure));
-        }
-    }
-
-    private void refuse(Exchange exchange, KvCommand command, byte[] body, Command.Failure failure) {
-        switch (failure) {
-            case NOT_LEADER -> toLeader.send(exchange, body, () -> write(exchange, command, body));
-            case OVERLOADED ->
-                exchange.fail(new ApiException(
-                        ErrorCode.TOO_MANY_REQUESTS,
-                        "too many writes wait for shard " + exchange.shard() + ". Nothing was changed",
-                        1_000));
-            case DISK_FULL ->
-                exchange.fail(new ApiException(
-                        ErrorCode.DISK_FULL,
-                        "the disk of the leader, " + membership.name()
-                                + ", is full: it takes no writes until there is space, reads go on",
-                        5_000));
-            case UNKNOWN -> {
-                if (exchange.isForwarded() || !exchange.repeats(() -> write(exchange, command, body))) {
-                    exchange.fail(exchange.unknownOutcome(LEADERSHIP_LOST));
-                }
-            }
-        }
-    }
-
-    private void answer(Exchange exchange, KvCommand command, byte[] body, KvResult result) {
-        switch (result) {
+    private void respond(Exchange exchange, KvCommand command, long beganNanos, Result.Served<KvResult> served) {
+        switch (served.value()) {
             case KvResult.Rejected rejected -> exchange.fail(rejected.code(), rejected.detail());
-            case KvResult.PreconditionFailed failed -> preconditionFailed(exchange, command, body, failed);
+            case KvResult.PreconditionFailed failed -> preconditionFailed(exchange, command, beganNanos, failed);
             case KvResult.NotFound notFound ->
                 exchange.fail(ErrorCode.NOT_FOUND, "there is no such key, nothing was deleted");
             case KvResult.Written written -> {
                 if (exchange.claim()) {
                     HttpServerResponse response =
-                            exchange.head(written.created() ? 201 : 200, membership.name(), written.revision());
+                            exchange.head(written.created() ? 201 : 200, served.store(), written.revision());
                     response.headers()
                             .set(HttpHeaders.ETAG, etag(written.revision()))
                             .set(HttpHeaders.CONTENT_TYPE, Headers.JSON);
@@ -132,7 +67,7 @@ public class Writes {
             }
             case KvResult.Deleted deleted -> {
                 if (exchange.claim()) {
-                    exchange.head(204, membership.name(), deleted.revision());
+                    exchange.head(204, served.store(), deleted.revision());
                     exchange.end();
                 }
             }
@@ -150,14 +85,20 @@ public class Writes {
     }
 
     private void preconditionFailed(
-            Exchange exchange, KvCommand command, byte[] body, KvResult.PreconditionFailed failed) {
+            Exchange exchange, KvCommand command, long beganNanos, KvResult.PreconditionFailed failed) {
         if (exchange.isAnswered()) {
             return;
         }
         // The log checks one revision at a time; the client may have named several, or those that it does not want.
         Optional<Precondition> another = Conditions.of(exchange.request()).preconditionAt(failed.currentRevision());
         if (another.isPresent()) {
-            write(exchange, with(command, another.get()), body);
+            if (System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {
+                write(exchange, with(command, another.get()), beganNanos);
+            } else {
+                exchange.fail(
+                        ErrorCode.TOO_MANY_REQUESTS,
+                        "the key changes faster than the conditions can be checked. Nothing was changed");
+            }
             return;
         }
         if (failed.exists()) {

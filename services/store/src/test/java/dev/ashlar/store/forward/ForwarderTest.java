@@ -3,6 +3,7 @@ package dev.ashlar.store.forward;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import io.vertx.core.Context;
@@ -15,6 +16,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replicas;
 
@@ -26,6 +30,9 @@ class ForwarderTest {
 
     private final Vertx vertx = Vertx.vertx();
     private final CompletableFuture<Void> arrived = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final Budget budget = new Budget(new Budget.Sizes(1 << 20, 1 << 20, 4 << 20, 100));
+    private volatile String answer = "here";
     private volatile long answersAfterMs;
     private volatile boolean moved;
     private volatile String sentTo = "";
@@ -79,6 +86,54 @@ class ForwarderTest {
         assertThat(result).isNotDone();
     }
 
+    @Test
+    void anAbandonedRequestIsAbortedSoThatTheOtherStoreSeesIt() throws Exception {
+        CompletableFuture<Forwarded> result = sendMessage(server(), () -> true);
+
+        assertThat(result.get(SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(
+                        Forwarded.Lost.class, lost -> assertThat(lost.reason()).doesNotContain("timeout"));
+        assertThat(closed).succeedsWithin(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aLargeResponseWaitsForMemoryAndGivesItBack() throws Exception {
+        answer = "x".repeat(1 << 20);
+        answersAfterMs = 1;
+        Reservation others = budget.defaultAccount()
+                .tryReserve(Resource.RESPONSE_BYTES, 2 << 20)
+                .orElseThrow();
+
+        CompletableFuture<Forwarded> result = sendMessage(server(), () -> false);
+        when(() -> budget.waiting(Resource.RESPONSE_BYTES) == 1).get(SECONDS_MAX, TimeUnit.SECONDS);
+        assertThat(result).isNotDone();
+        others.close();
+
+        assertThat(result.get(SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOfSatisfying(
+                        Forwarded.Answered.class,
+                        response -> assertThat(response.body().length()).isEqualTo(1 << 20));
+        when(() -> budget.reserved(Resource.RESPONSE_BYTES) == 0).get(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    private CompletableFuture<Void> when(BooleanSupplier condition) {
+        CompletableFuture<Void> holds = new CompletableFuture<>();
+        vertx.setPeriodic(10, timer -> {
+            if (condition.getAsBoolean()) {
+                holds.complete(null);
+            }
+        });
+        return holds;
+    }
+
+    private CompletableFuture<Forwarded> sendMessage(int port, BooleanSupplier isAbandoned) {
+        Protocol.Message message = new Protocol.Message(HttpMethod.GET, "/", MultiMap.caseInsensitiveMultiMap(), null);
+        CompletableFuture<Forwarded> result = new CompletableFuture<>();
+        vertx.runOnContext(
+                now -> forwarder(vertx).send(3, "127.0.0.1:" + port, message, isAbandoned, result::complete));
+        return result;
+    }
+
     private static String leaderOf(Context loop, Forwarder forwarder) throws Exception {
         CompletableFuture<String> address = new CompletableFuture<>();
         loop.runOnContext(now -> address.complete(forwarder.leaderOf(3)));
@@ -99,9 +154,10 @@ class ForwarderTest {
 
     private int server() throws Exception {
         HttpServer server = vertx.createHttpServer().requestHandler(request -> {
+            request.connection().closeHandler(gone -> closed.complete(null));
             arrived.complete(null);
             if (answersAfterMs > 0) {
-                vertx.setTimer(answersAfterMs, now -> request.response().end("here"));
+                vertx.setTimer(answersAfterMs, now -> request.response().end(answer));
             }
         });
         return server.listen(0, "127.0.0.1")
@@ -131,7 +187,8 @@ class ForwarderTest {
                 return silent.test(sentTo) ? "another voter" : "the reported leader";
             }
         };
-        return new Forwarder(from, Access.of("auto", Optional.empty(), Optional.empty(), "127.0.0.1"), leaders);
+        return new Forwarder(
+                from, Access.of("auto", Optional.empty(), Optional.empty(), "127.0.0.1"), leaders, budget.peers());
     }
 
     private CompletableFuture<Forwarded> send(Context loop, Forwarder forwarder, int port) {

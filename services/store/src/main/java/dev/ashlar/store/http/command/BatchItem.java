@@ -5,6 +5,7 @@ import java.util.Set;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.ContentTypes;

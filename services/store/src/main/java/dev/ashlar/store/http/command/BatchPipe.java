@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.KvCommand;
 
 /**
@@ -33,7 +34,7 @@ final class BatchPipe {
     private static final int GROUP_ITEMS = 256;
     private static final long GROUP_BYTES = 1 << 20;
 
-    /** Has writes of one shard applied, in their order: {@link dev.ashlar.store.http.command.ShardClient#submit}. */
+    /** Has writes of one shard applied, in their order: {@link Commands#submit}. */
     @FunctionalInterface
     interface Submit {
         /** Calls {@code done} once with an outcome for each of them, or throws and does nothing. */

@@ -20,6 +20,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.Fences;
@@ -52,14 +53,14 @@ public class BatchRoute {
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
     private final ClusterMap map;
-    private final ShardClient commands;
+    private final Commands commands;
     private final Bodies bodies;
     private final RouteSupport calls;
     private final AccessRoute access;
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
 
     @Inject
-    BatchRoute(ClusterMap map, ShardClient commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
+    BatchRoute(ClusterMap map, Commands commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
         this.map = map;
         this.commands = commands;
         this.bodies = bodies;

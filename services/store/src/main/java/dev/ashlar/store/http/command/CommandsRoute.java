@@ -18,12 +18,14 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
+import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.forward.command.CommandProtocol;
+import dev.ashlar.store.forward.command.CommandWire;
+import dev.ashlar.store.forward.command.LocalCommands;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.membership.ClusterMap;
-import dev.ashlar.store.replica.Replica;
-import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /internal/v1/shards/{id}/commands}: commands that another store has checked and sends to the leader. A
@@ -32,22 +34,16 @@ import dev.ashlar.store.replica.Replicas;
 @Singleton
 public class CommandsRoute {
     private final ClusterMap map;
-    private final Replicas replicas;
     private final Leaders leaders;
-    private final ShardClient commands;
+    private final LocalCommands commands;
     private final Bodies bodies;
 
     @Inject
-    CommandsRoute(ClusterMap map, Replicas replicas, Leaders leaders, ShardClient commands, Bodies bodies) {
+    CommandsRoute(ClusterMap map, Leaders leaders, LocalCommands commands, Bodies bodies) {
         this.map = map;
-        this.replicas = replicas;
         this.leaders = leaders;
         this.commands = commands;
         this.bodies = bodies;
-    }
-
-    static String path(int shard) {
-        return "/internal/v1/shards/" + shard + "/commands";
     }
 
     void register(@Observes Router router) {
@@ -73,20 +69,17 @@ public class CommandsRoute {
     private void take(HttpServerRequest request, int shard, byte[] body) {
         Optional<List<CommandCall>> calls = CommandWire.readCalls(body);
         if (calls.isEmpty()) {
-            ProblemAnswer.send(
-                    request, new ApiException(ErrorCode.INVALID_ARGUMENT, "the body is not a valid list of commands"));
+            ProblemAnswer.send(request, new ApiException(ErrorCode.INVALID_ARGUMENT, CommandProtocol.UNKNOWN_COMMAND));
             return;
         }
-        Replica replica = replicas.of(shard);
-        if (replica == null || !replica.leads()) {
-            notLeader(request, shard);
-            return;
-        }
-        commands.local(replica, calls.get(), told -> {
-            if (!request.response().closed()) {
-                request.response().end(Buffer.buffer(CommandWire.told(told)));
-            }
-        });
+        commands.execute(shard, calls.get())
+                .ifPresentOrElse(
+                        results -> results.onSuccess(told -> {
+                            if (!request.response().closed()) {
+                                request.response().end(Buffer.buffer(CommandWire.told(told)));
+                            }
+                        }),
+                        () -> notLeader(request, shard));
     }
 
     private void notLeader(HttpServerRequest request, int shard) {
@@ -95,6 +88,9 @@ public class CommandsRoute {
     }
 
     private int shard(String text) {
+        if (map.shards() == 0) {
+            throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);
+        }
         if (text.matches("\\d{1,4}") && Integer.parseInt(text) < map.shards()) {
             return Integer.parseInt(text);
         }

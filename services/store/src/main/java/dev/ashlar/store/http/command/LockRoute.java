@@ -17,6 +17,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.LeaderReads;
@@ -51,7 +52,7 @@ public class LockRoute {
 
     private final Vertx vertx;
     private final ClusterMap map;
-    private final ShardClient commands;
+    private final Commands commands;
     private final Feed feed;
     private final Bodies bodies;
     private final RouteSupport calls;
@@ -62,7 +63,7 @@ public class LockRoute {
     LockRoute(
             Vertx vertx,
             ClusterMap map,
-            ShardClient commands,
+            Commands commands,
             Feed feed,
             Bodies bodies,
             RouteSupport calls,
@@ -150,6 +151,10 @@ public class LockRoute {
         private final long endNanos;
         private final Context context = vertx.getOrCreateContext();
         private Optional<Listener> listener = Optional.empty();
+
+        /** Failure of an attempt that may have acquired the lock, until a later attempt finds another owner. */
+        private Optional<ApiException> unknown = Optional.empty();
+
         private long timer = -1;
         private boolean asking;
         private boolean again;
@@ -179,7 +184,7 @@ public class LockRoute {
             }
             asking = true;
             again = false;
-            commands.submit(shard, CommandCall.of(lock), outcome -> {
+            commands.submit(shard, CommandCall.of(lock), () -> over, outcome -> {
                 asking = false;
                 took(outcome);
             });
@@ -189,6 +194,7 @@ public class LockRoute {
             switch (outcome) {
                 case Outcome.Applied(KvResult.LockHeld held) -> held(held);
                 case Outcome.Applied(KvResult.LockRefused refused) -> {
+                    unknown = Optional.empty();
                     if (leftMs() <= 0) {
                         finish(() -> locked(request, shard, refused));
                     } else {
@@ -199,9 +205,12 @@ public class LockRoute {
                     finish(() ->
                             calls.fail(request, shard, new ApiException(ErrorCode.INTERNAL, "a lock became " + other)));
                 case Outcome.Failed(ApiException problem) -> {
+                    if (problem.code() == ErrorCode.TIMEOUT) {
+                        unknown = Optional.of(problem);
+                    }
                     // Repeating is safe: it is the same owner.
                     if (leftMs() <= 0) {
-                        finish(() -> calls.fail(request, shard, problem));
+                        finish(() -> calls.fail(request, shard, unknown.orElse(problem)));
                     } else {
                         later(RETRY_MS);
                     }

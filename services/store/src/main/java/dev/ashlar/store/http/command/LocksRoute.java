@@ -17,6 +17,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.HeldLock;
 import dev.ashlar.store.kv.KvCommand;
@@ -29,11 +30,11 @@ public class LocksRoute {
     private static final String PATH = "/v1/locks";
 
     private final ClusterMap map;
-    private final ShardClient commands;
+    private final Commands commands;
     private final RouteSupport calls;
 
     @Inject
-    LocksRoute(ClusterMap map, ShardClient commands, RouteSupport calls) {
+    LocksRoute(ClusterMap map, Commands commands, RouteSupport calls) {
         this.map = map;
         this.commands = commands;
         this.calls = calls;

@@ -2,6 +2,8 @@ package dev.ashlar.store.http.command;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.Failure;
+import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.KvResult;
 
 /** What became of a command. */
@@ -11,6 +13,13 @@ public sealed interface Outcome {
 
     /** It was not applied, or (with {@code timeout}) nobody knows whether it was. */
     record Failed(ApiException problem) implements Outcome {}
+
+    static Outcome of(Result<KvResult> result) {
+        return switch (result) {
+            case Result.Served<KvResult> served -> new Applied(served.value());
+            case Result.Failed<KvResult>(Failure failure) -> new Failed(failure.httpError());
+        };
+    }
 
     /** The result of a command that was applied. Throws the problem otherwise. */
     static KvResult result(Outcome outcome) {

@@ -38,12 +38,12 @@ public class RangeDeletion {
     private static final Set<String> KNOWN = Set.of("prefix", "all");
 
     private final ClusterMap map;
-    private final ShardClient commands;
+    private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
 
     @Inject
-    RangeDeletion(ClusterMap map, ShardClient commands, RouteSupport calls, AuditLog audit) {
+    RangeDeletion(ClusterMap map, Commands commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
         this.commands = commands;
         this.calls = calls;

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 
@@ -26,7 +27,7 @@ import dev.ashlar.store.kv.KvResult;
  * <p>On one event loop.
  */
 final class RangeParts {
-    /** Has a command applied: {@link dev.ashlar.store.http.command.ShardClient#submit}. */
+    /** Has a command applied: {@link Commands#submit}. */
     @FunctionalInterface
     interface Submit {
         void to(int shard, CommandCall call, Consumer<Outcome> done);

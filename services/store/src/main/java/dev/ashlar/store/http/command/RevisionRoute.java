@@ -14,6 +14,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.membership.ClusterMap;
@@ -27,12 +28,12 @@ import dev.ashlar.store.replica.Replicas;
 public class RevisionRoute {
     private final ClusterMap map;
     private final Replicas replicas;
-    private final ShardClient commands;
+    private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
 
     @Inject
-    RevisionRoute(ClusterMap map, Replicas replicas, ShardClient commands, RouteSupport calls, AuditLog audit) {
+    RevisionRoute(ClusterMap map, Replicas replicas, Commands commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
         this.replicas = replicas;
         this.commands = commands;

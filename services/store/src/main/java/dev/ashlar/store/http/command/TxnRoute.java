@@ -14,6 +14,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.Fences;
@@ -37,13 +38,13 @@ import dev.ashlar.store.membership.ClusterMap;
 @Singleton
 public class TxnRoute {
     private final ClusterMap map;
-    private final ShardClient commands;
+    private final Commands commands;
     private final Bodies bodies;
     private final RouteSupport calls;
     private final AccessRoute access;
 
     @Inject
-    TxnRoute(ClusterMap map, ShardClient commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
+    TxnRoute(ClusterMap map, Commands commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
         this.map = map;
         this.commands = commands;
         this.bodies = bodies;
@@ -69,7 +70,7 @@ public class TxnRoute {
         int shard = shard(txn, shards);
         RouteSupport.fence(request).ifPresent(fence -> Fences.check(fence, shard, shards));
         CommandCall call = new CommandCall(txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request));
-        commands.submit(shard, call, outcome -> {
+        commands.submit(shard, call, request.response()::closed, outcome -> {
             switch (outcome) {
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);
                 case Outcome.Applied(KvResult.TxnDone done) ->

@@ -4,9 +4,9 @@
  * <ol>
  *   <li>Each route reads its request and makes {@link dev.ashlar.store.kv.KvCommand}s of it. What a command does is
  *       decided when the log of its shard applies it; nothing here keeps any state of keys or locks.
- *   <li>{@link dev.ashlar.store.http.command.ShardClient} submits the commands here or sends them to the store that
+ *   <li>The {@link dev.ashlar.store.forward.LeaderClient} submits the commands here or sends them to the store that
  *       leads their shard, where {@link dev.ashlar.store.http.command.CommandsRoute} receives them. A command that may
- *       have been applied is never sent twice.
+ *       have been applied is sent again only with an idempotency key.
  *   <li>A transaction is atomic, a batch is not: its {@link dev.ashlar.store.http.command.BatchPipe} bounds the memory
  *       of a request of any length.
  * </ol>

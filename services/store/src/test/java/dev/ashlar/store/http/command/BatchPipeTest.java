@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;

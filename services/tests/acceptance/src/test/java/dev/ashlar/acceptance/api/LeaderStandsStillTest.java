@@ -1,6 +1,12 @@
 package dev.ashlar.acceptance.api;
 
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.function.BiFunction;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -12,32 +18,67 @@ import static org.assertj.core.api.Assertions.assertThat;
  * A write is forwarded to a leader that is frozen: the store that received the write sends it to the next leader, if it
  * can be applied only once.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaderStandsStillTest {
     private static final String KEY = "/v1/kv/still";
 
     /** Number of attempts: on a busy machine an election may take longer than a write waits. */
     private static final int TRIES = 5;
 
+    private LocalCluster cluster;
+    private Api api;
+
+    @BeforeAll
+    void start() {
+        cluster = LocalCluster.start("leader-stands-still", new ClusterSize(3, 1, 1));
+        api = new Api(cluster);
+        cluster.stores().forEach(cluster::awaitReady);
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
     @Test
     void idempotentWriteSurvivesFrozenLeader() {
-        try (LocalCluster cluster = LocalCluster.start("leader-stands-still", new ClusterSize(3, 1, 1))) {
-            Api api = new Api(cluster);
-            cluster.stores().forEach(cluster::awaitReady);
-            Answer answer = null;
-            for (int i = 0; i < TRIES && (answer == null || answer.status() == 504); i++) {
-                ServerProcess leader = api.leader("still");
-                ServerProcess follower = api.follower("still");
-                leader.freeze();
-                try {
-                    answer = api.put(follower, KEY, "written " + i, "Idempotency-Key", "still-" + i);
-                } finally {
-                    leader.thaw();
-                }
-                cluster.awaitReady(leader);
-                cluster.awaitLeaders();
+        Answer answer = whileLeaderIsFrozen(
+                (follower, i) -> api.put(follower, KEY, "written " + i, "Idempotency-Key", "still-" + i));
+
+        assertThat(answer.status()).as(answer.text()).isBetween(200, 201);
+        assertThat(api.get(cluster.stores().getFirst(), KEY).text()).startsWith("written ");
+    }
+
+    @Test
+    void idempotentTransactionSurvivesFrozenLeader() {
+        Answer answer = whileLeaderIsFrozen((follower, i) -> api.send(
+                follower,
+                "POST",
+                "/v1/txn",
+                BodyPublishers.ofString("{\"if\":[{\"key\":\"txn" + i + "\",\"absent\":true}],"
+                        + "\"then\":[{\"op\":\"put\",\"key\":\"txn" + i + "\",\"text\":\"once\"}]}"),
+                "Idempotency-Key",
+                "txn-" + i));
+
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        assertThat(answer.text()).contains("\"succeeded\":true");
+    }
+
+    /** The first response of a follower that is not "outcome unknown", or the last one. */
+    private Answer whileLeaderIsFrozen(BiFunction<ServerProcess, Integer, Answer> write) {
+        Answer answer = null;
+        for (int i = 0; i < TRIES && (answer == null || answer.status() == 504); i++) {
+            ServerProcess leader = api.leader("still");
+            ServerProcess follower = api.follower("still");
+            leader.freeze();
+            try {
+                answer = write.apply(follower, i);
+            } finally {
+                leader.thaw();
             }
-            assertThat(answer.status()).as(answer.text()).isBetween(200, 201);
-            assertThat(api.get(cluster.stores().getFirst(), KEY).text()).startsWith("written ");
+            cluster.awaitReady(leader);
+            cluster.awaitLeaders();
         }
+        return answer;
     }
 }

@@ -103,21 +103,24 @@ class PlainRequestsTest {
     }
 
     @Test
-    void putsAreAnsweredAlike() {
-        ServerProcess leader = cluster.leaderOf("key");
-        long before = plain(leader);
-
-        for (int status : new int[] {201, 200}) {
-            Seen plain = send(request(leader, "key").PUT(BodyPublishers.noBody()));
-            Seen routed = send(routed(request(leader, "kez").PUT(BodyPublishers.noBody())));
-
-            assertThat(plain.status()).isEqualTo(status).isEqualTo(routed.status());
-            assertThat(plain.headers().keySet()).isEqualTo(routed.headers().keySet());
-            String revision = plain.headers().get("ashlar-revision").getFirst();
-            assertThat(plain.body()).isEqualTo("{\"key\":\"key\",\"revision\":" + revision + ",\"shard\":0}\n");
-            assertThat(plain.headers().get("etag")).containsExactly('"' + revision + '"');
+    void putsAreAnsweredAlikeByEveryStore() {
+        for (ServerProcess store : cluster.stores()) {
+            String key = "key-" + store.name();
+            long before = plain(store);
+            for (int status : new int[] {201, 200}) {
+                Seen plain = send(request(store, key).PUT(BodyPublishers.noBody()));
+                Seen routed = send(routed(request(store, "other-" + key).PUT(BodyPublishers.noBody())));
+                assertThat(plain.status()).isEqualTo(status).isEqualTo(routed.status());
+                assertThat(plain.headers().keySet()).isEqualTo(routed.headers().keySet());
+                assertThat(plain.headers().get("ashlar-served-by"))
+                        .containsExactly(cluster.leaderOf(key).name());
+                String revision = plain.headers().get("ashlar-revision").getFirst();
+                assertThat(plain.body())
+                        .isEqualTo("{\"key\":\"" + key + "\",\"revision\":" + revision + ",\"shard\":0}\n");
+                assertThat(plain.headers().get("etag")).containsExactly('"' + revision + '"');
+            }
+            assertThat(plain(store)).isEqualTo(before + 2);
         }
-        assertThat(plain(leader)).isEqualTo(before + 2);
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.forward;
 
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -9,14 +9,14 @@ import dev.ashlar.common.Limits;
 
 /** The time within which a request for a key or a command must be answered: {@link Deadlines} of each event loop. */
 @Singleton
-public class WriteDeadlines {
+public class RequestDeadlines {
     private static final long LOOK_MS = 250;
 
     private final Vertx vertx;
     private final ThreadLocal<Deadlines> ofLoop = ThreadLocal.withInitial(this::make);
 
     @Inject
-    WriteDeadlines(Vertx vertx) {
+    RequestDeadlines(Vertx vertx) {
         this.vertx = vertx;
     }
 

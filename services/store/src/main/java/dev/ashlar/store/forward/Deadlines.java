@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.forward;
 
 /**
  * What must be done within one fixed time, of one event loop. Everything has the same time to live, so the oldest is

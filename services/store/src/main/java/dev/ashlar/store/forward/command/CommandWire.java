@@ -1,4 +1,4 @@
-package dev.ashlar.store.http.command;
+package dev.ashlar.store.forward.command;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,7 @@ import dev.ashlar.store.kv.FencingToken;
 import dev.ashlar.store.kv.KvFrames;
 
 /** Commands and their outcomes between stores, as bytes. Pure. */
-final class CommandWire {
+public final class CommandWire {
     private static final int APPLIED = 0;
 
     private CommandWire() {}
@@ -23,7 +23,7 @@ final class CommandWire {
     }
 
     /** Nothing when the bytes are no list of commands that this version knows. */
-    static Optional<List<CommandCall>> readCalls(byte[] bytes) {
+    public static Optional<List<CommandCall>> readCalls(byte[] bytes) {
         Optional<List<byte[]>> frames = KvFrames.split(bytes);
         if (frames.isEmpty()) {
             return Optional.empty();
@@ -40,7 +40,7 @@ final class CommandWire {
         return Optional.of(calls);
     }
 
-    static byte[] told(List<GroupResult> told) {
+    public static byte[] told(List<GroupResult> told) {
         List<byte[]> frames = new ArrayList<>(told.size());
         for (GroupResult one : told) {
             frames.add(

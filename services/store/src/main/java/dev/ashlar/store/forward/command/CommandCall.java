@@ -1,4 +1,4 @@
-package dev.ashlar.store.http.command;
+package dev.ashlar.store.forward.command;
 
 import java.util.Optional;
 

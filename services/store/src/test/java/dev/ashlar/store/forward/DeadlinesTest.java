@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.forward;
 
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
-package dev.ashlar.store.http.command;
+package dev.ashlar.store.forward.command;
 
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.kv.KvResult;
 
 /** What the group told the one who submitted a command. */
-sealed interface GroupResult {
+public sealed interface GroupResult {
     record Result(KvResult result) implements GroupResult {}
 
     record Failure(Command.Failure failure) implements GroupResult {}

@@ -1,0 +1,236 @@
+package dev.ashlar.store.forward;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+
+import io.vertx.core.Vertx;
+
+/**
+ * Sender of the calls of one protocol to the leader of one shard, which puts concurrent calls into one message.
+ *
+ * <ol>
+ *   <li>Small calls leave at the end of the event loop's round. While {@value #IN_FLIGHT_MAX} batches are in flight, they
+ *       wait for one of them. So a lone call waits for nobody, and many cost little more than one.
+ *   <li>A full batch leaves at once, which bounds the queue. A batch for a former leader, or one that has been in flight
+ *       for {@value #STALLED_MS} ms, makes nobody wait.
+ *   <li>A call that is large or may take long has a message of its own, and neither waits for batches nor delays them.
+ *   <li>A store that does not lead executes nothing and names the leader. The message is then sent there, once.
+ * </ol>
+ *
+ * <p>Belongs to one event loop.
+ */
+final class Batcher<Q, R> {
+    static final int IN_FLIGHT_MAX = 2;
+    static final int FULL_REQUESTS = 64;
+    static final int FULL_BYTES = 256 << 10;
+
+    /** Size above which a call has a message of its own. */
+    static final int SMALL_BYTES_MAX = 64 << 10;
+
+    /** Longer than an election: calls that wait behind a frozen leader are still unsent, and safe to send to the next. */
+    static final long STALLED_MS = 2_000;
+
+    private static final long CHECK_INTERVAL_MS = 100;
+
+    /** Batch without a response; compared by identity. */
+    private static final class InFlight {
+        private final long sentNanos;
+        private final String address;
+
+        InFlight(String address, long sentNanos) {
+            this.sentNanos = sentNanos;
+            this.address = address;
+        }
+    }
+
+    private final Vertx vertx;
+    private final Forwarder forwarder;
+    private final Protocol<Q, R> protocol;
+    private final int shard;
+    private final LongSupplier nanoClock;
+    private final IntConsumer sent;
+    private final List<InFlight> inFlight = new ArrayList<>();
+
+    private List<Call<Q, R>> queue = new ArrayList<>();
+    private int queuedRequests;
+    private long queuedBytes;
+    private boolean isFlushScheduled;
+    private boolean isCheckScheduled;
+
+    /** @param sent is told the number of requests in each message */
+    Batcher(
+            Vertx vertx,
+            Forwarder forwarder,
+            Protocol<Q, R> protocol,
+            int shard,
+            LongSupplier nanoClock,
+            IntConsumer sent) {
+        this.vertx = vertx;
+        this.forwarder = forwarder;
+        this.protocol = protocol;
+        this.shard = shard;
+        this.nanoClock = nanoClock;
+        this.sent = sent;
+    }
+
+    /** Sends the pending requests of a call, and ends its attempt. */
+    void add(Call<Q, R> call) {
+        long bytes = batchBytes(call);
+        if (bytes > SMALL_BYTES_MAX) {
+            send(List.of(call), forwarder.leaderOf(shard), true, () -> {});
+            return;
+        }
+        queue.add(call);
+        queuedRequests += call.pending().size();
+        queuedBytes += bytes;
+        if (isFull()) {
+            flush();
+        } else if (!isFlushScheduled) {
+            isFlushScheduled = true;
+            vertx.runOnContext(now -> {
+                isFlushScheduled = false;
+                flush();
+            });
+        }
+    }
+
+    private long batchBytes(Call<Q, R> call) {
+        // The leader turns reads away when the response to their batch grows too large.
+        if (call.pending().size() >= FULL_REQUESTS || call.isRepeatedRead()) {
+            return Long.MAX_VALUE;
+        }
+        long sum = 0;
+        for (Q request : call.pending()) {
+            OptionalInt bytes = protocol.batchBytes(request);
+            if (bytes.isEmpty()) {
+                return Long.MAX_VALUE;
+            }
+            sum += bytes.getAsInt();
+        }
+        return sum;
+    }
+
+    private boolean isFull() {
+        return queuedRequests >= FULL_REQUESTS || queuedBytes >= FULL_BYTES;
+    }
+
+    private void flush() {
+        if (queue.isEmpty()) {
+            return;
+        }
+        String address = forwarder.leaderOf(shard);
+        long nowNanos = nanoClock.getAsLong();
+        inFlight.removeIf(batch -> !batch.address.equals(address)
+                || nowNanos - batch.sentNanos > TimeUnit.MILLISECONDS.toNanos(STALLED_MS));
+        if (inFlight.size() >= IN_FLIGHT_MAX && !isFull()) {
+            scheduleCheck();
+            return;
+        }
+        List<Call<Q, R>> calls = queue;
+        queue = new ArrayList<>();
+        queuedRequests = 0;
+        queuedBytes = 0;
+        InFlight batch = new InFlight(address, nowNanos);
+        inFlight.add(batch);
+        send(calls, address, true, () -> {
+            inFlight.remove(batch);
+            flush();
+        });
+    }
+
+    private void scheduleCheck() {
+        if (!isCheckScheduled) {
+            isCheckScheduled = true;
+            vertx.setTimer(CHECK_INTERVAL_MS, now -> {
+                isCheckScheduled = false;
+                flush();
+            });
+        }
+    }
+
+    /** @param afterwards runs when the attempts of all calls have ended */
+    private void send(List<Call<Q, R>> offered, String address, boolean followsHint, Runnable afterwards) {
+        List<Call<Q, R>> calls = new ArrayList<>(offered.size());
+        List<Q> requests = new ArrayList<>(offered.size());
+        for (Call<Q, R> call : offered) {
+            if (address.isEmpty()) {
+                call.failed(Failure.noLeader(shard, "it may be electing one"));
+            } else if (call.departs()) {
+                calls.add(call);
+                requests.addAll(call.pending());
+            }
+        }
+        if (calls.isEmpty()) {
+            afterwards.run();
+            return;
+        }
+        sent.accept(requests.size());
+        forwarder.send(
+                shard,
+                address,
+                protocol.encode(shard, requests),
+                () -> calls.stream().allMatch(Call::isAbandonedRead),
+                forwarded -> {
+                    String hint = hint(forwarded).orElse("");
+                    if (followsHint && !hint.isEmpty() && !hint.equals(address)) {
+                        calls.forEach(Call::turnedAway);
+                        send(calls, hint, false, afterwards);
+                    } else {
+                        received(calls, requests, address, forwarded);
+                        afterwards.run();
+                    }
+                });
+    }
+
+    /** Present when the store does not lead and has executed nothing: the leader's address, or an empty string. */
+    private static Optional<String> hint(Forwarded forwarded) {
+        return forwarded instanceof Forwarded.Answered response
+                ? Optional.ofNullable(response.headers().get(Forwarder.NOT_LEADER))
+                : Optional.empty();
+    }
+
+    private void received(List<Call<Q, R>> calls, List<Q> requests, String address, Forwarded forwarded) {
+        Optional<List<Result<R>>> results = forwarded instanceof Forwarded.Answered response
+                        && hint(forwarded).isEmpty()
+                ? protocol.decode(shard, requests, response, forwarder.nameOf(address))
+                        .filter(decoded -> decoded.size() == requests.size())
+                : Optional.empty();
+        if (results.isEmpty()) {
+            Failure failure = failure(address, forwarded);
+            calls.forEach(call -> call.failed(failure));
+            return;
+        }
+        int from = 0;
+        for (Call<Q, R> call : calls) {
+            int to = from + call.pending().size();
+            call.ended(results.get().subList(from, to));
+            from = to;
+        }
+    }
+
+    private Failure failure(String address, Forwarded forwarded) {
+        return switch (forwarded) {
+            case Forwarded.NotSent _ -> Failure.noLeader(shard, "the store at " + address + " cannot be reached");
+            case Forwarded.Lost _ -> Failure.unknown("the leader of shard " + shard + " gave no response");
+            case Forwarded.Answered response ->
+                hint(response).isPresent()
+                        ? Failure.noLeader(shard, "leadership is moving")
+                        : failure(address, response.status());
+        };
+    }
+
+    /** A store responds with 4xx or 503 only before it executes anything. */
+    private Failure failure(String address, int status) {
+        if (status == 429) {
+            return Failure.overloaded(shard);
+        }
+        return status / 100 == 4 || status == 503
+                ? Failure.noLeader(shard, "the store at " + address + " responds with status " + status)
+                : Failure.unknown("the leader of shard " + shard + " gave no valid response");
+    }
+}

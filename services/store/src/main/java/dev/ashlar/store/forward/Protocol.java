@@ -1,0 +1,59 @@
+package dev.ashlar.store.forward;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+
+/**
+ * One family of requests for the {@link LeaderClient}: how this store executes them, and their form between stores. A
+ * protocol only translates; it never waits or retries. Every list of results is in the order of its requests. Called on
+ * event loops.
+ *
+ * @param <Q> type of a request
+ * @param <R> type of its result
+ */
+public interface Protocol<Q, R> {
+    /** What a request does, which decides whether it may be sent again after its response was lost. */
+    enum Effect {
+        READ,
+        /** A write with an idempotency key: the shard applies it once, however often it arrives. */
+        IDEMPOTENT_WRITE,
+        WRITE
+    }
+
+    /**
+     * HTTP request to another store.
+     *
+     * @param body null when there is none
+     */
+    record Message(HttpMethod method, String uri, MultiMap headers, Buffer body) {}
+
+    Effect effect(Q request);
+
+    /**
+     * Executes requests on this store, and completes on the caller's event loop. Empty when only another store can
+     * execute them. A read has to limit its own time.
+     */
+    Optional<Future<List<Result<R>>>> executeHere(int shard, List<Q> requests);
+
+    /**
+     * Approximate size of a request that may share a message with others. Empty for a request that may take long, since
+     * all requests of a message get their responses together.
+     */
+    OptionalInt batchBytes(Q request);
+
+    /** Encodes requests. Those without {@link #batchBytes} come only with the others of the same call. */
+    Message encode(int shard, List<Q> requests);
+
+    /**
+     * Decodes the response of another store. Empty when it is not of this protocol; the HTTP status then decides.
+     *
+     * @param store name of the store that responded
+     */
+    Optional<List<Result<R>>> decode(int shard, List<Q> requests, Forwarded.Answered response, String store);
+}

@@ -1,0 +1,143 @@
+package dev.ashlar.store.forward.command;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.raft.Command;
+import dev.ashlar.store.forward.Deadlines;
+import dev.ashlar.store.forward.RequestDeadlines;
+import dev.ashlar.store.kv.KvCallback;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.KvSubmission;
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
+
+/** Executor of commands on the store that leads their shard, for its own clients and for other stores. On event loops. */
+@Singleton
+public class LocalCommands {
+    private final Vertx vertx;
+    private final Replicas replicas;
+    private final RequestDeadlines deadlines;
+    private final LeaderLookups lookups;
+
+    @Inject
+    LocalCommands(Vertx vertx, Replicas replicas, RequestDeadlines deadlines, LeaderLookups lookups) {
+        this.vertx = vertx;
+        this.replicas = replicas;
+        this.deadlines = deadlines;
+        this.lookups = lookups;
+    }
+
+    /**
+     * Submits commands in their order. The future completes on the caller's event loop, within the write timeout.
+     *
+     * @return empty when this store does not lead the shard; nothing was submitted then
+     */
+    public Optional<Future<List<GroupResult>>> execute(int shard, List<CommandCall> calls) {
+        Replica replica = replicas.of(shard);
+        if (replica == null || !replica.leads()) {
+            return Optional.empty();
+        }
+        Collector collector = new Collector(vertx.getOrCreateContext(), calls.size());
+        deadlines.add(collector, System.nanoTime());
+        for (int i = 0; i < calls.size(); i++) {
+            KvCallback told = collector.callback(i);
+            try {
+                submit(replica, calls.get(i), told);
+            } catch (ApiException refused) {
+                // The commands before it are submitted already.
+                told.applied(new KvResult.Rejected(refused.code(), refused.getMessage()));
+            }
+        }
+        return Optional.of(collector.all.future());
+    }
+
+    private void submit(Replica replica, CommandCall call, KvCallback told) {
+        if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
+            lookups.delete(replica, range, call.idempotencyKey(), replicas.format(), told);
+        } else if (call.command() instanceof KvCommand.Txn txn && LeaderLookups.isRead(call)) {
+            lookups.read(replica, txn, told);
+        } else if (call.command() instanceof KvCommand.FindLocks question) {
+            lookups.find(replica, question, told);
+        } else {
+            replica.group()
+                    .submit(KvSubmission.of(
+                            call.command(),
+                            replicas.format(),
+                            replica.nowMs(),
+                            call.idempotencyKey(),
+                            call.fence(),
+                            told));
+        }
+    }
+
+    /** Collects results from the engine thread, and hands all of them to the event loop at once. */
+    private static final class Collector extends Deadlines.Entry {
+        private final Context context;
+        private final GroupResult[] told;
+        private final AtomicInteger missing;
+        private final Promise<List<GroupResult>> all = Promise.promise();
+
+        Collector(Context context, int count) {
+            this.context = context;
+            this.told = new GroupResult[count];
+            this.missing = new AtomicInteger(count);
+        }
+
+        KvCallback callback(int index) {
+            return new KvCallback() {
+                @Override
+                public void applied(KvResult result) {
+                    tell(index, new GroupResult.Result(result));
+                }
+
+                @Override
+                public void failed(Command.Failure failure) {
+                    tell(index, new GroupResult.Failure(failure));
+                }
+            };
+        }
+
+        private void tell(int index, GroupResult result) {
+            synchronized (told) {
+                told[index] = result;
+            }
+            if (missing.decrementAndGet() == 0) {
+                context.runOnContext(now -> finish());
+            }
+        }
+
+        /** The outcome of the missing commands is unknown. On the event loop, as {@link #finish}. */
+        @Override
+        protected void expired() {
+            finish();
+        }
+
+        private void finish() {
+            if (all.future().isComplete()) {
+                return;
+            }
+            done();
+            List<GroupResult> results = new ArrayList<>(told.length);
+            synchronized (told) {
+                for (GroupResult one : told) {
+                    results.add(one == null ? new GroupResult.Failure(Command.Failure.UNKNOWN) : one);
+                }
+                Arrays.fill(told, null);
+            }
+            all.complete(results);
+        }
+    }
+}

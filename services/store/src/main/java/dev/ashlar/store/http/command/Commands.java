@@ -1,0 +1,52 @@
+package dev.ashlar.store.http.command;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Future;
+
+import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.forward.command.CommandProtocol;
+
+/** The {@link LeaderClient} for the routes of this package, with results as {@link Outcome}s. On event loops. */
+@Singleton
+class Commands {
+    private final LeaderClient leader;
+    private final CommandProtocol protocol;
+
+    @Inject
+    Commands(LeaderClient leader, CommandProtocol protocol) {
+        this.leader = leader;
+        this.protocol = protocol;
+    }
+
+    /** One command that is applied also when its client has gone. */
+    void submit(int shard, CommandCall call, Consumer<Outcome> done) {
+        submit(shard, call, LeaderClient.NEVER_CANCELLED, done);
+    }
+
+    void submit(int shard, CommandCall call, BooleanSupplier isCancelled, Consumer<Outcome> done) {
+        leader.send(protocol, shard, call, isCancelled).map(Outcome::of).onSuccess(done::accept);
+    }
+
+    /** Commands in their order; the outcomes in the same. */
+    void submit(int shard, List<CommandCall> calls, Consumer<List<Outcome>> done) {
+        leader.sendAll(protocol, shard, calls, LeaderClient.NEVER_CANCELLED)
+                .onSuccess(
+                        results -> done.accept(results.stream().map(Outcome::of).toList()));
+    }
+
+    /** One command for each shard, at the same time. The outcomes come in the order of the shards. */
+    void submitToAll(int shards, CommandCall call, Consumer<List<Outcome>> done) {
+        List<Future<Outcome>> outcomes = IntStream.range(0, shards)
+                .mapToObj(shard -> leader.send(protocol, shard, call, LeaderClient.NEVER_CANCELLED)
+                        .map(Outcome::of))
+                .toList();
+        Future.all(outcomes).onSuccess(all -> done.accept(all.list()));
+    }
+}
