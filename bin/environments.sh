@@ -102,7 +102,8 @@ refuse_other_installation() { # FROM TO
   done
   [ -n "${differences//$'\n'/}" ] || return 0
   printf %s "$differences" >&2
-  die "$1 and $2 differ in more than the strategy, as shown above; nothing was changed. Make them equal, commit and push, then switch again"
+  die "$1 and $2 differ in more than the strategy, as shown above; nothing was changed." \
+    "Make them equal, commit and push, then switch again. To accept the difference, name $2 in $tree/overlays/current by hand"
 }
 
 # A component reaches the Jobs of an environment only from overlays/current, which stands above it.

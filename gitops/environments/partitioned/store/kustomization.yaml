@@ -11,6 +11,8 @@ patches:
   - path: rollout.yaml
 replacements:
   - source: {kind: StatefulSet, name: store, fieldPath: metadata.namespace}
-    targets: [{select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}]
+    targets: # "no namespace" is the first selector before kustomize 5.8, and the second from then on
+      - {select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}
+      - {select: {namespace: '^$'}, fieldPaths: [metadata.namespace], options: {create: true}}
 transformers:
   - ../../../components/backup/filled-in

@@ -4,7 +4,9 @@ kind: Kustomization
 # Objects that components add without a namespace get the namespace of the StatefulSet.
 replacements:
   - source: {kind: StatefulSet, name: store, fieldPath: metadata.namespace}
-    targets: [{select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}]
+    targets: # "no namespace" is the first selector before kustomize 5.8, and the second from then on
+      - {select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}
+      - {select: {namespace: '^$'}, fieldPaths: [metadata.namespace], options: {create: true}}
 # Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see gitops/README.md.
 resources:
   - ../../rolling/store
