@@ -79,13 +79,15 @@ kind-images: jdk
 
 CHART := target/dist/ashlar-chart-$(REVISION).tgz
 
-# A Helm chart of the manifests (needs kubectl; TAG of the images)
+# Pack the Helm chart of gitops/helm (REGISTRY, IMAGE_PREFIX and TAG of the images)
 chart:
-	bin/chart $(CHART) $(TAG)
+	REGISTRY="$(REGISTRY)" IMAGE_PREFIX="$(IMAGE_PREFIX)" bin/chart $(CHART) $(TAG)
 
 HELM ?= helm
+# A registry that takes one name behind the user's (Docker Hub) has no room for a folder of charts.
+CHARTS ?= oci://$(REGISTRY)$(if $(IMAGE_GROUP),/charts)
 publish: chart images
-	$(HELM) push $(CHART) oci://$(REGISTRY)/charts $(if $(filter true,$(PLAIN_HTTP)),--plain-http)
+	$(HELM) push $(CHART) $(CHARTS) $(if $(filter true,$(PLAIN_HTTP)),--plain-http)
 
 # The command line has a stamp of its own: a change there builds no service again.
 NATIVE_CLI := services/tools/cli/target/ashlar

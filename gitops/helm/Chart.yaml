@@ -2,7 +2,6 @@ apiVersion: v2
 name: ashlar
 description: A small, strongly consistent key-value store, replicated by Raft
 type: application
-# bin/chart writes both
-version: 0.0.0
-appVersion: 0.0.0
+version: 0.2.0
+appVersion: 0.2.0
 kubeVersion: '>=1.32.0-0'

@@ -1,33 +1,127 @@
-# Values that are empty here have the default of the manifests.
-
 image:
-  # host of the registry, and what stands before the prefix
+  # Host of the registry, and the path before the prefix.
   registry: registry.example
-  # what stands before `store` and `coordinator`; `ashlar-` where a registry takes one name behind the user's (Docker Hub)
+  # Stands before `store` and `coordinator`. Use `ashlar-` where a registry takes one name behind the user's (Docker Hub).
   prefix: ashlar/
-  # the version of the chart
+  # Default: the chart's appVersion. Write it in quotes: YAML reads 1.10 as the number 1.1.
   tag:
-  # name of a Secret of type docker-registry
+  # Name of a Secret of type docker-registry.
   pullSecret:
 
-# Whether requests must show a token, of the Secret ashlar-auth
+# Whether requests need a token of the Secret ashlar-auth. The processes use that Secret in either case.
 auth: true
-# Whether the chart makes that Secret, unless it is there. Only `helm install` and `helm upgrade` can see what is there: where Argo CD renders
-# the chart, say false and make it yourself (gitops/components/auth/make-tokens).
+# Whether the chart makes that Secret unless it exists. Only `helm install` and `helm upgrade` can look it up: where
+# Argo CD renders the chart, set false and use gitops/components/auth/make-tokens.
 makeTokens: true
 
 store:
-  # three or more
-  replicas:
-  # size of each claim; it cannot be changed here later
-  storage:
-
-coordinator:
-  # one, three or five; it cannot be changed later
-  replicas:
-  storage:
-  # further variables by name, such as ASHLAR_SHARDS: docs/settings.md
+  # Three or more. One or two are for a trial: shards then keep that number of replicas.
+  replicas: 3
+  # Size of each claim. Kubernetes does not let it change here later.
+  storage: 1Gi
+  # Image tag of this service alone. Default: image.tag.
+  tag:
+  # Only pods with this ordinal and above are updated: replicas - 1 gives a canary.
+  partition: 0
+  # Settings by name (docs/settings.md): a value, or {valueFrom: ...}.
   env: {}
+  resources:
+    requests: {cpu: 100m, memory: 384Mi}
+    limits: {memory: 768Mi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName:
+  podAnnotations: {}
+  podLabels: {}
+  service:
+    type: ClusterIP
+    annotations: {}
 
-# of all claims; empty for the default of the cluster
+# The same values as for the stores.
+coordinator:
+  # One, three or five. It cannot change later.
+  replicas: 3
+  storage: 1Gi
+  tag:
+  partition: 0
+  env: {}
+  resources:
+    requests: {cpu: 100m, memory: 384Mi}
+    limits: {memory: 768Mi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName:
+  podAnnotations: {}
+  podLabels: {}
+  service:
+    type: ClusterIP
+    annotations: {}
+
+etcd:
+  # etcd's API on port 2379 of the stores.
+  enabled: false
+  # Keyspaces by name, each with a Service: `team-a: {quota: 2GiB, rate: 500}`. Removing one here deletes no data.
+  keyspaces: {}
+  # Clients may log in by a certificate of the CA in the Secret ashlar-etcd-clients. Needs tls.enabled.
+  clientCertificates: false
+
+tls:
+  # TLS on all ports, with the Secret ashlar-tls. Change it in a running cluster only together with `stopped`.
+  enabled: false
+  certManager:
+    # cert-manager makes a CA and that Secret. Without it, use gitops/components/tls/make-certificates.
+    enabled: false
+    # Further names of the certificate, such as that of a load balancer.
+    dnsNames: []
+
+backup:
+  # A CronJob that writes backups into the claim `backup`, which stays when the release is uninstalled.
+  enabled: false
+  schedule: 30 2 * * *
+  keep: 7
+  # Eight times the data.
+  storage: 5Gi
+  s3:
+    # Copies each backup to the bucket that this Secret names (docs/operations/backup.md).
+    enabled: false
+    secret: ashlar-s3
+  # These apply to the restore Job, too.
+  env: {}
+  resources:
+    requests: {cpu: 50m, memory: 96Mi}
+    limits: {memory: 256Mi}
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}
+  priorityClassName:
+  podAnnotations: {}
+  podLabels: {}
+
+restore:
+  # A Job that fills an empty cluster from the newest backup. Needs backup.enabled. Set it back when the Job is done.
+  enabled: false
+  # A file of the claim, in place of the newest.
+  file:
+  claim: backup
+
+monitoring:
+  # PodMonitor, alerts and Grafana's dashboard. Needs the Prometheus operator.
+  enabled: false
+  # Where Prometheus runs.
+  namespace: monitoring
+  # Labels by which Prometheus selects the PodMonitor and the alerts.
+  labels: {release: kube-prometheus-stack}
+
+# No pods; all data stays.
+stopped: false
+# Spread the pods of each service over the nodes' zones.
+zoneSpread: false
+# Of all claims. Default: that of the cluster.
 storageClass:
+clusterDomain: cluster.local
+# A port of the API server other than 443, 6443, 8443 and 16443.
+apiServerPort:
+# Leave the pods' user and group to OpenShift.
+openshift: false

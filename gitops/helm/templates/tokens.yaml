@@ -7,6 +7,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: ashlar-auth
+  namespace: {{ quote .Release.Namespace }}
   annotations:
     helm.sh/resource-policy: keep
 {{- if $there }}

@@ -1,0 +1,145 @@
+{{- /* The pod of the Job `backup` or `restore`. Takes (list $ NAME). gitops/components has the reasons for the fields. */}}
+{{- define "ashlar.jobPod" }}
+{{- $root := first . }}
+{{- $name := last . }}
+{{- $backup := $root.Values.backup }}
+{{- $restore := ternary ($root.Values.restore | default dict) dict (eq $name "restore") }}
+{{- $tls := ($root.Values.tls).enabled }}
+{{- $s3 := and ($backup.s3).enabled (($backup.s3).secret | default "ashlar-s3") }}
+{{- $token := dict "name" "ashlar-auth" "key" "backup-token" }}
+{{- $env := dict "ASHLAR_TOKEN" (dict "valueFrom" (dict "secretKeyRef" $token)) }}
+{{- if $restore }}
+{{- $_ := set $token "optional" true }}
+{{- $_ := set $env "ASHLAR_WAIT_S" "300" }}
+{{- else }}
+{{- $_ := set $env "ASHLAR_KEEP" ($backup.keep | default 7) }}
+{{- end }}
+{{- if $tls }}
+{{- $_ := set $env "ASHLAR_STORE_URL" "https://store:8080" }}
+{{- $_ := set $env "ASHLAR_CA_FILE" "/etc/ashlar/tls/ca.crt" }}
+{{- end }}
+{{- range $variable, $value := $backup.env }}{{ $_ := set $env $variable $value }}{{ end -}}
+metadata:
+  {{- include "ashlar.podMetadata" (list $backup (dict "app.kubernetes.io/name" "store-backup")) | nindent 2 }}
+spec:
+  restartPolicy: Never
+  serviceAccountName: store
+  automountServiceAccountToken: false
+  {{- include "ashlar.pod" (list $root $backup) | nindent 2 }}
+  containers:
+    - name: {{ $name }}
+      image: {{ include "ashlar.image" (list $root "store") }}
+      args: [{{ $name }}, {{ list "/backup" $restore.file | compact | join "/" | quote }}]
+      env:
+        {{- include "ashlar.env" $env | trim | nindent 8 }}
+      {{- with $s3 }}
+      envFrom: [{secretRef: {name: {{ quote . }}}}]
+      {{- end }}
+      securityContext: {{ include "ashlar.containerSecurity" . }}
+      resources: {{ $backup.resources | default (fromYaml "{requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 256Mi}}") | toJson }}
+      volumeMounts:
+        - name: backup
+          mountPath: /backup
+          {{- if $restore }}
+          readOnly: {{ not $s3 }}
+          {{- end }}
+        - {name: tmp, mountPath: /tmp}
+        {{- if $tls }}
+        - {name: tls, mountPath: /etc/ashlar/tls, readOnly: true}
+        {{- end }}
+        {{- if $s3 }}
+        - {name: s3, mountPath: /etc/ashlar/s3, readOnly: true}
+        {{- end }}
+  volumes:
+    - name: backup
+      persistentVolumeClaim: {claimName: {{ $restore.claim | default "backup" | quote }}}
+    - name: tmp
+      emptyDir: {sizeLimit: 32Mi}
+    {{- if $tls }}
+    - name: tls
+      secret: {secretName: ashlar-tls, defaultMode: 0444, items: [{key: ca.crt, path: ca.crt}]}
+    {{- end }}
+    {{- with $s3 }}
+    - name: s3
+      secret: {secretName: {{ quote . }}, defaultMode: 0440}
+    {{- end }}
+{{- end }}
+
+{{- if (.Values.backup).enabled }}
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: backup
+  namespace: {{ quote .Release.Namespace }}
+  annotations:
+    helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    argocd.argoproj.io/ignore-healthcheck: "true"
+spec:
+  {{- include "ashlar.claim" (list . (.Values.backup.storage | default "5Gi")) | nindent 2 }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: store-backup
+  namespace: {{ quote .Release.Namespace }}
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: store-backup}
+  policyTypes: [Ingress, Egress]
+  egress:
+    - {{ include "ashlar.dns" . }}
+    - to:
+        - podSelector:
+            matchLabels: {{ include "ashlar.selector" "store" }}
+      ports: [{port: 8080, protocol: TCP}]
+    {{- if (.Values.backup.s3).enabled }}
+    - ports: [{protocol: TCP}]
+    {{- end }}
+{{- if not .Values.stopped }}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: backup
+  namespace: {{ quote .Release.Namespace }}
+  annotations:
+    argocd.argoproj.io/ignore-healthcheck: "true"
+spec:
+  schedule: {{ .Values.backup.schedule | default "30 2 * * *" | quote }}
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 3600
+  successfulJobsHistoryLimit: 1
+  failedJobsHistoryLimit: 3
+  jobTemplate:
+    spec:
+      backoffLimit: 3
+      activeDeadlineSeconds: 21600
+      podFailurePolicy:
+        rules:
+          - action: FailJob
+            onExitCodes: {containerName: backup, operator: In, values: [4]}
+      template:
+        {{- include "ashlar.jobPod" (list . "backup") | nindent 8 }}
+{{- if (.Values.restore).enabled }}
+---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: restore
+  namespace: {{ quote .Release.Namespace }}
+  annotations:
+    argocd.argoproj.io/sync-options: Replace=true,Force=true
+spec:
+  backoffLimit: 6
+  activeDeadlineSeconds: 43200
+  podFailurePolicy:
+    rules:
+      - action: FailJob
+        onExitCodes: {containerName: restore, operator: In, values: [2, 3]}
+  template:
+    {{- include "ashlar.jobPod" (list . "restore") | nindent 4 }}
+{{- end }}
+{{- end }}
+{{- end }}

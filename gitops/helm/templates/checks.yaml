@@ -1,0 +1,20 @@
+{{- /* Combinations of values that values.schema.json cannot refuse with a clear message. */}}
+{{- $etcd := .Values.etcd | default dict }}
+{{- $tls := .Values.tls | default dict }}
+{{- if and .Release.IsInstall (not (has (.Values.coordinator.replicas | default 3 | int) (list 1 3 5))) }}
+{{- fail "coordinator.replicas must be 1, 3 or 5" }}
+{{- end }}
+{{- if and (or $etcd.keyspaces $etcd.clientCertificates) (not $etcd.enabled) }}
+{{- fail "etcd.keyspaces and etcd.clientCertificates need etcd.enabled=true" }}
+{{- end }}
+{{- if and (or $etcd.clientCertificates ($tls.certManager).enabled) (not $tls.enabled) }}
+{{- fail "etcd.clientCertificates and tls.certManager.enabled need tls.enabled=true" }}
+{{- end }}
+{{- if and (or (.Values.restore).enabled ((.Values.backup).s3).enabled) (not (.Values.backup).enabled) }}
+{{- fail "restore.enabled and backup.s3.enabled need backup.enabled=true" }}
+{{- end }}
+{{- range $variable, $value := dict "ASHLAR_ETCD_PORT" "etcd.enabled" "ASHLAR_TLS_DIR" "tls.enabled" }}
+{{- if hasKey ($.Values.store.env | default dict) $variable }}
+{{- fail (printf "store.env.%s would lack its port or volume: set %s=true instead" $variable $value) }}
+{{- end }}
+{{- end }}

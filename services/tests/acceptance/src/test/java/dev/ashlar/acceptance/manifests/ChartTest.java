@@ -1,0 +1,276 @@
+package dev.ashlar.acceptance.manifests;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.acceptance.commits.Programs;
+import dev.ashlar.acceptance.commits.Programs.Ended;
+import dev.ashlar.acceptance.commits.Rendering;
+
+import static dev.ashlar.acceptance.commits.Programs.ROOT;
+import static dev.ashlar.acceptance.commits.Programs.ok;
+import static dev.ashlar.acceptance.commits.Programs.replace;
+import static dev.ashlar.acceptance.commits.Rendering.variables;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The Helm chart renders the same objects as the overlays. Needs Helm: the variable {@code HELM}, or the PATH. */
+@Tag("programs")
+class ChartTest {
+    private static final String HELM = System.getenv().getOrDefault("HELM", "helm");
+
+    @TempDir
+    Path directory;
+
+    private Path chart = ROOT.resolve("gitops/helm");
+
+    @BeforeEach
+    void copyManifests() throws Exception {
+        Programs.copy(ROOT.resolve("gitops"), directory.resolve("gitops"));
+        Programs.copy(ROOT.resolve("bin"), directory.resolve("bin"));
+        ok(directory, "bin/first-version", Programs.VERSION);
+    }
+
+    @Test
+    void defaultsEqualTheEnvironmentRolling() throws Exception {
+        assertSame(helm("{}"), overlays("overlays/rolling", "", ""));
+    }
+
+    @Test
+    void everyOptionEqualsItsComponent() throws Exception {
+        ok(directory, "bin/keyspace", "team-a", "2GiB", "1000000");
+        ok(directory, "bin/keyspace", "team-b");
+        Files.writeString(
+                directory.resolve("gitops/parameters/parameters.yaml"),
+                "  storageClass: gp3\n  apiServerPort: \"8444\"\n  clusterDomain: example.org\n",
+                APPEND);
+        replace(
+                directory.resolve("gitops/components/tls/cert-manager/certificates.yaml"),
+                "cluster.local",
+                "example.org");
+        replace(
+                directory.resolve("gitops/environments/partitioned/store/rollout.yaml"),
+                "partition: 0",
+                "partition: 2");
+        String both = "tls pull-secret storage-class openshift cluster-domain ";
+
+        assertSame(
+                helm("""
+                        image: {pullSecret: ashlar-pull}
+                        store: {partition: 2}
+                        etcd:
+                          enabled: true
+                          clientCertificates: true
+                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000}, team-b: {}}
+                        tls: {enabled: true, certManager: {enabled: true}}
+                        backup: {enabled: true, s3: {enabled: true}}
+                        restore: {enabled: true}
+                        monitoring: {enabled: true}
+                        zoneSpread: true
+                        storageClass: gp3
+                        clusterDomain: example.org
+                        apiServerPort: 8444
+                        openshift: true
+                        """),
+                overlays(
+                        "environments/recovery",
+                        both + "tls/cert-manager",
+                        both + "api-server-port etcd etcd/client-certificates keyspaces monitoring backup/s3"
+                                + " restore/s3 restore/tls"));
+    }
+
+    @Test
+    void jobsWithoutOptionsEqualThoseOfTheEnvironmentRecovery() throws Exception {
+        assertSame(
+                helm("{zoneSpread: true, backup: {enabled: true}, restore: {enabled: true}}"),
+                overlays("environments/recovery", "", ""));
+    }
+
+    /** With {@code --reuse-values}, the values of release 0.1.0 stand in the place of the chart's own defaults. */
+    @Test
+    void releasedValuesKeepWorkingAlsoAsTheOnlyDefaults() throws Exception {
+        String released = """
+                image: {registry: docker.io/you, prefix: ashlar-, tag: null, pullSecret: login}
+                auth: false
+                makeTokens: true
+                store: {replicas: 2, storage: null}
+                coordinator: {replicas: null, storage: 3Gi, env: {ASHLAR_SHARDS: 6}}
+                storageClass: null
+                """;
+        Rendering rendered = helm(released);
+
+        JsonNode coordinators = rendered.only("StatefulSet/coordinator");
+        assertThat(coordinators.findValue("image").asText())
+                .isEqualTo("docker.io/you/ashlar-coordinator:" + Programs.VERSION);
+        assertThat(coordinators.findValue("storage").asText()).isEqualTo("3Gi");
+        assertThat(variables(coordinators))
+                .containsAllEntriesOf(Map.of(
+                        "ASHLAR_AUTH", "off", "ASHLAR_SHARDS", "6", "ASHLAR_EXPECT", "3", "ASHLAR_EXPECT_STORES", "2"));
+        assertThat(rendered.only("ServiceAccount/store").toString()).contains("login");
+        assertThat(rendered.only("Secret").get("stringData").fieldNames())
+                .toIterable()
+                .contains("admin-token", "backup-token", "peer-token", "tokens.json");
+
+        chart = directory.resolve("gitops/helm");
+        Files.writeString(chart.resolve("values.yaml"), released);
+        assertSame(helm("{}"), rendered);
+    }
+
+    @Test
+    void settingsKeepTheirDigitsAndReplaceThoseOfTheChart() throws Exception {
+        JsonNode set = helm("""
+                        coordinator:
+                          env:
+                            ASHLAR_REPAIR_AFTER_MS: 1200000
+                            ASHLAR_EXPECT_STORES: 5
+                            TEXT: "a: \\"b\\" # {{ c }}\\n"
+                            SECRET: {valueFrom: {secretKeyRef: {name: mine, key: k}}}
+                        """).only("StatefulSet/coordinator");
+
+        assertThat(variables(set))
+                .containsEntry("ASHLAR_REPAIR_AFTER_MS", "1200000")
+                .containsEntry("ASHLAR_EXPECT_STORES", "5")
+                .containsEntry("TEXT", "a: \"b\" # {{ c }}\n");
+        assertThat(set.findValue("env").toString())
+                .containsOnlyOnce("ASHLAR_EXPECT_STORES")
+                .contains("secretKeyRef");
+    }
+
+    @Test
+    void schedulingAndMetadataReachThePods() throws Exception {
+        Rendering rendered = helm("""
+                stopped: true
+                monitoring: {enabled: true, namespace: metrics, labels: {release: mine}}
+                store:
+                  tag: '1.10'
+                  resources: {limits: {memory: 4Gi}}
+                  nodeSelector: {disk: ssd}
+                  tolerations: [{key: storage, operator: Exists}]
+                  affinity: {podAntiAffinity: {}}
+                  priorityClassName: high
+                  podAnnotations: {prometheus.io/port: 9000}
+                  podLabels: {team: a, app.kubernetes.io/name: other}
+                  service: {type: LoadBalancer, annotations: {internal: true}}
+                """);
+
+        JsonNode set = rendered.only("StatefulSet/store");
+        assertThat(set.at("/spec/replicas").asText()).isEqualTo("0");
+        assertThat(set.at("/spec/template").toString().replace('"', '\''))
+                .contains(
+                        "store:1.10'", "'limits':{'memory':'4Gi'}", "'memory':'384Mi'", "'nodeSelector':{'disk':'ssd'}")
+                .contains("'tolerations':[{'key':'storage'", "podAntiAffinity", "'priorityClassName':'high'")
+                .contains("'prometheus.io/port':'9000'", "'team':'a'")
+                .doesNotContain("other");
+        assertThat(rendered.only("Service/store").toString()).contains("LoadBalancer", "\"internal\":\"true\"");
+        assertThat(rendered.only("PodMonitor").findValue("release").asText()).isEqualTo("mine");
+        assertThat(rendered.only("NetworkPolicy/monitoring").toString()).contains("\"metrics\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {store: {resource: {}}}                                  | resource
+            {store: {replicas: 0}}                                   | replicas
+            {coordinator: {replicas: 2}}                             | 1, 3 or 5
+            {image: {tag: 1.10}}                                     | write it in quotes
+            {store: {env: {ASHLAR_ETCD_PORT: 2379}}}                 | etcd.enabled=true
+            {etcd: {keyspaces: {a: {}}}}                             | etcd.enabled=true
+            {etcd: {enabled: true, keyspaces: {a: {quota: 2GB}}}}    | quota
+            {etcd: {enabled: true, keyspaces: {store-headless: {}}}} | store-headless
+            {restore: {enabled: true}}                               | backup.enabled=true
+            """)
+    void mistakesAreRefused(String values, String reason) throws Exception {
+        Ended ended = Programs.run(directory, Map.of(), template(values).toArray(String[]::new));
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).contains(reason);
+    }
+
+    @Test
+    void archiveKnowsTheImagesOfItsBuild() throws Exception {
+        chart = directory.resolve("chart.tgz");
+        ok(ROOT, "env", "REGISTRY=docker.io/you", "IMAGE_PREFIX=ashlar-", "bin/chart", chart.toString(), "1.10");
+
+        Rendering rendered = helm("{monitoring: {enabled: true}}");
+
+        assertThat(rendered.only("StatefulSet/store").findValue("image").asText())
+                .isEqualTo("docker.io/you/ashlar-store:1.10");
+        assertThat(rendered.only("PrometheusRule").toString()).contains("{{ $labels.pod }}");
+        assertThat(ROOT.resolve("gitops/helm/Chart.yaml")).content().contains("\nversion: " + Programs.VERSION + "\n");
+    }
+
+    private Rendering helm(String values) throws Exception {
+        return Rendering.of(template(values));
+    }
+
+    private List<String> template(String values) throws Exception {
+        Path file = Files.writeString(directory.resolve("values.yaml"), values);
+        return List.of(
+                HELM,
+                "template",
+                "ashlar",
+                chart.toString(),
+                "-n",
+                "ashlar",
+                "--kube-version=1.32.0",
+                "-f",
+                file.toString());
+    }
+
+    /** Both services in an environment, each with the components of a list separated by blanks. */
+    private Rendering overlays(String environment, String ofCoordinators, String ofStores) throws Exception {
+        List<JsonNode> objects = new ArrayList<>();
+        for (var service :
+                Map.of("coordinator", ofCoordinators, "store", ofStores).entrySet()) {
+            Path file = directory.resolve("gitops/overlays/current/" + service.getKey() + "/kustomization.yaml");
+            replace(file, "../../rolling/", "../../../" + environment + "/");
+            Files.writeString(file, service.getValue().replaceAll("(\\S+) ?", "  - ../../../components/$1\n"), APPEND);
+            objects.addAll(Rendering.kustomize(file.getParent()).objects());
+        }
+        return new Rendering(objects);
+    }
+
+    private static void assertSame(Rendering actual, Rendering expected) {
+        Map<String, JsonNode> ours = comparable(actual);
+        Map<String, JsonNode> theirs = comparable(expected);
+        assertThat(ours.keySet()).isEqualTo(theirs.keySet());
+        theirs.forEach((id, object) -> assertThat((Object) ours.get(id)).as(id).isEqualTo(object));
+    }
+
+    /** The objects by id, without the chart's random tokens and Helm's annotation, with unordered lists sorted. */
+    private static Map<String, JsonNode> comparable(Rendering rendering) {
+        Map<String, JsonNode> objects = new TreeMap<>();
+        for (JsonNode object : rendering.objects()) {
+            if (object.at("/metadata/annotations") instanceof ObjectNode annotations) {
+                annotations.remove("helm.sh/resource-policy");
+            }
+            for (String field : List.of("env", "volumes", "volumeMounts")) {
+                object.findValues(field).forEach(list -> sortByName((ArrayNode) list));
+            }
+            assertThat(objects.put(Rendering.id(object), object)).isNull();
+        }
+        objects.remove("Secret/ashlar-auth");
+        return objects;
+    }
+
+    private static void sortByName(ArrayNode list) {
+        List<JsonNode> entries = new ArrayList<>();
+        list.forEach(entries::add);
+        entries.sort(Comparator.comparing(entry -> entry.path("name").asText()));
+        list.removeAll().addAll(entries);
+    }
+}
