@@ -23,9 +23,9 @@ public class LocalProcess implements AutoCloseable {
     private static final int TAIL_BYTES_MAX = 6 << 10;
 
     private final String name;
-    private final List<String> command;
     private final Map<String, String> environment;
     private final Path log;
+    private volatile List<String> command;
     private volatile Process process;
 
     /** One that does not run yet. {@code environment} is added to that of this program. */
@@ -54,6 +54,11 @@ public class LocalProcess implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(name + " cannot be started", e);
         }
+    }
+
+    /** Sets the command line of its next starts. */
+    protected final void command(List<String> next) {
+        command = List.copyOf(next);
     }
 
     /** The name given at the start, such as {@code store-0}. */

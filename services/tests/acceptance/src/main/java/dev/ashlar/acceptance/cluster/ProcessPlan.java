@@ -53,7 +53,7 @@ final class ProcessPlan {
         return new ServerProcess(
                 name,
                 cluster.ports().of(service, ordinal),
-                ServiceCommand.of(service, settings.start()),
+                ServiceCommand.of(settings.build(), service, settings.start()),
                 environment,
                 logs.resolve(name + ".log"));
     }

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 
 import dev.ashlar.launch.LocalProcess;
 import dev.ashlar.launch.Ports;
+import dev.ashlar.launch.Programs;
+import dev.ashlar.launch.Service;
 
 /**
  * A store or coordinator process that tests can kill, freeze and restart. One thread injects the faults; queries are
@@ -88,6 +90,12 @@ public final class ServerProcess extends LocalProcess {
     public void start() {
         super.start();
         frozen = false;
+    }
+
+    /** Starts the process from another build, as an upgrade or a rollback does. Later starts use that build, too. */
+    public void startFrom(Programs build) {
+        command(ServiceCommand.of(build, isStore() ? Service.STORE : Service.COORDINATOR, Settings.Start.FAST));
+        start();
     }
 
     /** Whether the process can answer: it is alive and not frozen. */

@@ -16,10 +16,9 @@ final class ServiceCommand {
 
     private ServiceCommand() {}
 
-    /** The command line of a service, with the same heap limit in all kinds. */
-    static List<String> of(Service service, Settings.Start start) {
-        Programs programs = Programs.find();
-        if (Boolean.getBoolean(NATIVE)) {
+    /** The command line of a service, with the same heap limit in all kinds. An earlier release has jars alone. */
+    static List<String> of(Programs programs, Service service, Settings.Start start) {
+        if (Boolean.getBoolean(NATIVE) && programs.equals(Programs.find())) {
             List<String> command = new ArrayList<>(programs.nativeCommand(service));
             command.add("-XX:+ExitOnOutOfMemoryError");
             return command;

@@ -4,6 +4,8 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
+import dev.ashlar.launch.Programs;
+
 /** Changes to the environment with which the processes of a cluster start. */
 public interface Settings {
     /** The default settings for every process. */
@@ -48,5 +50,10 @@ public interface Settings {
 
     default Start start() {
         return Start.FAST;
+    }
+
+    /** The build from which the processes start first. */
+    default Programs build() {
+        return Programs.find();
     }
 }

@@ -1,7 +1,6 @@
 package dev.ashlar.acceptance.watch;
 
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -19,6 +18,7 @@ import dev.ashlar.acceptance.history.Call;
 import dev.ashlar.acceptance.history.History;
 import dev.ashlar.acceptance.history.Operation;
 import dev.ashlar.acceptance.history.Outcome;
+import dev.ashlar.acceptance.workload.Stores;
 
 /**
  * A writer that sends each write with an Idempotency-Key, and repeats it to random stores until it is acknowledged,
@@ -35,7 +35,7 @@ public final class OnceWriter implements AutoCloseable {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(1))
             .build();
-    private final List<String> storeUrls;
+    private final Stores stores;
     private final History history;
     private final AtomicLong values;
     private final Random random;
@@ -44,7 +44,11 @@ public final class OnceWriter implements AutoCloseable {
     private volatile boolean stopping;
 
     public OnceWriter(List<String> storeUrls, History history, AtomicLong values, long seed) {
-        this.storeUrls = List.copyOf(storeUrls);
+        this(new Stores(storeUrls, ""), history, values, seed);
+    }
+
+    public OnceWriter(Stores stores, History history, AtomicLong values, long seed) {
+        this.stores = stores;
         this.history = history;
         this.values = values;
         this.random = new Random(seed);
@@ -81,8 +85,7 @@ public final class OnceWriter implements AutoCloseable {
 
     private HttpResponse<String> untilAcknowledged(String key, long value) throws InterruptedException {
         while (true) {
-            HttpRequest request = HttpRequest.newBuilder(
-                            URI.create(storeUrls.get(random.nextInt(storeUrls.size())) + "/v1/kv/" + key))
+            HttpRequest request = Stores.request(stores.any(random) + "/v1/kv/" + key, stores.token())
                     .timeout(ANSWER_MAX)
                     .header("Idempotency-Key", "value-" + value)
                     .PUT(BodyPublishers.ofString(Long.toString(value)))

@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -21,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
+import dev.ashlar.acceptance.workload.Stores;
+
 /**
  * A watch over all keys that reconnects like a real client: when a connection ends, it opens another one to a random
  * store, with the id of the last event that it has processed.
@@ -34,7 +35,7 @@ public final class WatchClient implements AutoCloseable {
             .connectTimeout(Duration.ofSeconds(2))
             .build();
     private final ObjectMapper json = new ObjectMapper();
-    private final List<String> storeUrls;
+    private final Stores stores;
     private final Random random;
     private final Queue<Seen> seen = new ConcurrentLinkedQueue<>();
     private final List<String> complaints = new CopyOnWriteArrayList<>();
@@ -45,7 +46,11 @@ public final class WatchClient implements AutoCloseable {
     private volatile InputStream body;
 
     public WatchClient(List<String> storeUrls, long seed) {
-        this.storeUrls = List.copyOf(storeUrls);
+        this(new Stores(storeUrls, ""), seed);
+    }
+
+    public WatchClient(Stores stores, long seed) {
+        this.stores = stores;
         this.random = new Random(seed);
         this.thread = Thread.ofVirtual().name("watch-" + seed).start(this::run);
     }
@@ -72,7 +77,7 @@ public final class WatchClient implements AutoCloseable {
     private void run() {
         while (!stopping) {
             try {
-                connect(storeUrls.get(random.nextInt(storeUrls.size())));
+                connect(stores.any(random));
             } catch (IOException ended) {
                 // The store was killed or stopped, or the connection broke: continue with the next store.
             } catch (InterruptedException stopped) {
@@ -88,7 +93,7 @@ public final class WatchClient implements AutoCloseable {
 
     private void connect(String url) throws IOException, InterruptedException {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url + "/v1/watch")).timeout(ANSWER_MAX);
+                Stores.request(url + "/v1/watch", stores.token()).timeout(ANSWER_MAX);
         if (begun()) {
             request.header("Last-Event-ID", cursor);
         }

@@ -2,7 +2,6 @@ package dev.ashlar.acceptance.workload;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -37,6 +36,17 @@ public final class KvClient {
             .connectTimeout(Duration.ofSeconds(2))
             .build();
 
+    private final String token;
+
+    public KvClient() {
+        this("");
+    }
+
+    /** A client that sends a bearer token. */
+    public KvClient(String token) {
+        this.token = token;
+    }
+
     /** Sends one request to the store at {@code url}, and waits for the answer for at most {@code timeout}. */
     public Outcome send(String url, String key, Call call, Duration timeout) throws InterruptedException {
         HttpRequest request = request(url, key, call).timeout(timeout).build();
@@ -49,9 +59,9 @@ public final class KvClient {
         }
     }
 
-    private static HttpRequest.Builder request(String url, String key, Call call) {
+    private HttpRequest.Builder request(String url, String key, Call call) {
         HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url + "/v1/kv/" + URLEncoder.encode(key, StandardCharsets.UTF_8)));
+                Stores.request(url + "/v1/kv/" + URLEncoder.encode(key, StandardCharsets.UTF_8), token);
         return switch (call) {
             case Call.Get get -> request.GET();
             case Call.Put put -> request.PUT(body(put.value()));

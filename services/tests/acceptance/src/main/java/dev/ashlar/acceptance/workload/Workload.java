@@ -25,9 +25,9 @@ public final class Workload implements AutoCloseable {
     /** Pause after a call that no store accepted. */
     private static final int PAUSE_AFTER_FAILURE_MS = 50;
 
-    private final List<String> storeUrls;
+    private final Stores stores;
     private final History history;
-    private final KvClient client = new KvClient();
+    private final KvClient client;
     private final AtomicLong nextValue;
     private final List<String> keys;
     private final Map<String, Long> lastSeen = new ConcurrentHashMap<>();
@@ -35,16 +35,21 @@ public final class Workload implements AutoCloseable {
     private final AtomicReference<Throwable> fault = new AtomicReference<>();
     private volatile boolean stopping;
 
+    /** Starts clients without a token. */
+    public Workload(
+            List<String> storeUrls, History history, AtomicLong values, List<String> keys, int clients, long seed) {
+        this(new Stores(storeUrls, ""), history, values, keys, clients, seed);
+    }
+
     /**
      * Starts the clients.
      *
-     * @param storeUrls base URLs of all stores, running or not: a frozen store may execute a request when it thaws,
-     *     long after the client gave up
      * @param values source of the numbers for values; shared with all other writers of the history
      */
     public Workload(
-            List<String> storeUrls, History history, AtomicLong values, List<String> keys, int clients, long seed) {
-        this.storeUrls = List.copyOf(storeUrls);
+            Stores stores, History history, AtomicLong values, List<String> keys, int clients, long seed) {
+        this.stores = stores;
+        this.client = new KvClient(stores.token());
         this.history = history;
         this.nextValue = values;
         this.keys = List.copyOf(keys);
@@ -101,7 +106,7 @@ public final class Workload implements AutoCloseable {
     }
 
     private Outcome send(Random random, String key, Call call) throws InterruptedException {
-        return client.send(storeUrls.get(random.nextInt(storeUrls.size())), key, call, ANSWER_MAX);
+        return client.send(stores.any(random), key, call, ANSWER_MAX);
     }
 
     /** Lets every client finish its call, then throws if a client got an answer that no store may give. */

@@ -2,9 +2,7 @@ package dev.ashlar.acceptance.etcd;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -25,6 +23,7 @@ import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.workload.Stores;
 
 /** Cluster whose stores serve etcd's API, and a client of its JSON gateway. */
 final class EtcdCluster implements AutoCloseable {
@@ -43,6 +42,7 @@ final class EtcdCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final LocalCluster cluster;
+    private final String token;
     private volatile Duration patience = PATIENCE;
     private final ObjectMapper json = new ObjectMapper();
     private final HttpClient http = HttpClient.newBuilder()
@@ -54,7 +54,13 @@ final class EtcdCluster implements AutoCloseable {
     private Optional<ServerProcess> upgraded = Optional.empty();
 
     private EtcdCluster(LocalCluster cluster) {
+        this(cluster, "");
+    }
+
+    /** A client of a running cluster that sends a token of Ashlar, unless that is empty. */
+    EtcdCluster(LocalCluster cluster, String token) {
         this.cluster = cluster;
+        this.token = token;
     }
 
     /** Starts three stores that can be cut off from the others. */
@@ -193,7 +199,7 @@ final class EtcdCluster implements AutoCloseable {
                 "{\"create_request\":{\"key\":\"AA==\",\"range_end\":\"AA==\",\"prev_kv\":true,\"start_revision\":"
                         + from + "}}";
         return http.send(
-                        HttpRequest.newBuilder(URI.create(url(store) + "/v3/watch"))
+                        Stores.request(url(store) + "/v3/watch", token)
                                 .POST(BodyPublishers.ofString(request))
                                 .build(),
                         BodyHandlers.ofLines())
@@ -217,7 +223,7 @@ final class EtcdCluster implements AutoCloseable {
     private HttpResponse<String> send(String url, String body) {
         try {
             return http.send(
-                    HttpRequest.newBuilder(URI.create(url))
+                    Stores.request(url, token)
                             .timeout(patience)
                             .POST(BodyPublishers.ofString(body))
                             .build(),

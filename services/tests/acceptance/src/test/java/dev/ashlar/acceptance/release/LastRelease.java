@@ -3,9 +3,11 @@ package dev.ashlar.acceptance.release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import dev.ashlar.launch.Programs;
+
 /** The last release, as {@code bin/build-release} builds it from the git history. */
 record LastRelease(Path home) {
-    /** Its version. {@code LastReleaseTest} compares this with what the built processes report. */
+    /** Its version. {@link LastReleaseTest} compares this with what the built processes report. */
     static final String VERSION = "0.1.0";
 
     private static final String VARIABLE = "ASHLAR_LAST_RELEASE";
@@ -21,13 +23,13 @@ record LastRelease(Path home) {
         return release;
     }
 
-    /** The runnable jar of the command line. */
-    Path commandLine() {
-        return home.resolve("services/cli/target/ashlar.jar");
+    /** Its store and its coordinator. */
+    Programs services() {
+        return new Programs(home);
     }
 
-    /** The jars that the command line needs: the client and its dependencies are among them. */
-    Path libraries() {
-        return commandLine().resolveSibling("lib");
+    /** The runnable jar of its command line. The manifest puts the client on the class path. */
+    Path commandLine() {
+        return home.resolve("services/cli/target/ashlar.jar");
     }
 }

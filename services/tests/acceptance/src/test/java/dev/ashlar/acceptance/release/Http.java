@@ -1,0 +1,95 @@
+package dev.ashlar.acceptance.release;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+
+import dev.ashlar.acceptance.workload.Stores;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Plain HTTP client of one store or coordinator. It never retries, and never picks another process.
+ *
+ * @param token bearer token; empty for none
+ */
+record Http(String url, String token) {
+    static final ObjectMapper JSON = new ObjectMapper();
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final HttpClient CLIENT = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(TIMEOUT)
+            .build();
+
+    /** @param request what was asked, for messages */
+    record Response(String request, int status, String body) {
+        /** This response, after a check of its status. */
+        Response is(int expected) {
+            assertThat(status).as("%s: %s", request, body).isEqualTo(expected);
+            return this;
+        }
+
+        JsonNode json() {
+            return parse(body);
+        }
+    }
+
+    /** Sends a request. {@code headers} are names and values in turn. */
+    Response send(String method, String path, String body, String... headers) {
+        HttpResponse<String> response = send(method, path, body, BodyHandlers.ofString(), headers);
+        return new Response(method + " " + url + path, response.statusCode(), response.body());
+    }
+
+    /** The JSON of a GET that succeeds. */
+    JsonNode get(String path) {
+        return send("GET", path, "").is(200).json();
+    }
+
+    /** The JSON of a POST that succeeds. */
+    JsonNode post(String path, String body, String... headers) {
+        return send("POST", path, body, headers).is(200).json();
+    }
+
+    /** The lines of an endless response. The caller closes the stream. */
+    Stream<String> lines(String path, String... headers) {
+        HttpResponse<Stream<String>> response = send("GET", path, "", BodyHandlers.ofLines(), headers);
+        assertThat(response.statusCode()).as("GET %s%s", url, path).isEqualTo(200);
+        return response.body();
+    }
+
+    static JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (IOException e) {
+            throw new AssertionError("not JSON: " + text, e);
+        }
+    }
+
+    private <T> HttpResponse<T> send(String method, String path, String body, BodyHandler<T> as, String... headers) {
+        HttpRequest.Builder request = Stores.request(url + path, token)
+                .timeout(TIMEOUT)
+                .method(method, body.isEmpty() ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        try {
+            return CLIENT.send(request.build(), as);
+        } catch (IOException e) {
+            throw new UncheckedIOException(method + " " + url + path, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+}
