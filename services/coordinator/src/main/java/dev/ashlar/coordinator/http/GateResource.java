@@ -21,7 +21,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.boot.StopQuestions;
 
 /**
- * {@code GET /v1/gate}: would a process that is told to stop now do so at once. The leading coordinator answers.
+ * {@code GET /v1/gate}: whether the cluster would keep serving if a process stopped now. The leading coordinator answers.
  * Nothing follows from a question: the process asks for itself.
  */
 @Path("/v1/gate")

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.stop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 import dev.ashlar.common.StoreId;
@@ -10,6 +11,7 @@ import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.StoreRecord;
+import dev.ashlar.coordinator.stop.StoreStop.Question;
 
 /**
  * Stores and coordinators that are stopping or wait to stop, as recorded since this coordinator became the leader.
@@ -46,20 +48,18 @@ public final class Stops {
 
     private final Map<StoreId, Waiting> waiting = new HashMap<>();
 
-    /** Whether a store could stop now. Records nothing. */
+    /** The gate of a store: whether all its shards would serve without it. Records nothing. */
     public synchronized GateAnswer mayStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
-        stores.entrySet().removeIf(entry -> state.store(entry.getKey())
-                .filter(record -> record.incarnation() == entry.getValue())
-                .isEmpty());
-        return GateAnswer.of(
-                stores.containsKey(store.id())
-                        ? List.of()
-                        : StoreStop.blockers(state, observed, stores.keySet(), store, nowMs));
+        return GateAnswer.of(StoreStop.blockers(Question.GATE, state, observed, stopping(state), store, nowMs));
     }
 
     /** Answers the request of a store process to stop. After a permission, the store counts as stopping. */
     public synchronized GateAnswer requestStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
-        GateAnswer answer = mayStop(state, observed, store, nowMs);
+        Set<StoreId> stopping = stopping(state);
+        GateAnswer answer = GateAnswer.of(
+                stopping.contains(store.id())
+                        ? List.of()
+                        : StoreStop.blockers(Question.STOP, state, observed, stopping, store, nowMs));
         if (answer.reasons().isEmpty()) {
             stores.put(store.id(), store.incarnation());
             waiting.remove(store.id());
@@ -69,11 +69,19 @@ public final class Stops {
         return answer;
     }
 
+    /** The stores that were allowed to stop and have not started again. */
+    private Set<StoreId> stopping(ClusterState state) {
+        stores.entrySet().removeIf(entry -> state.store(entry.getKey())
+                .filter(record -> record.incarnation() == entry.getValue())
+                .isEmpty());
+        return stores.keySet();
+    }
+
     /**
      * Whether a coordinator may stop.
      *
      * @param ledMs for how long this coordinator has led, in milliseconds
-     * @param storesGone see {@link CoordinatorStop#blockers}
+     * @param storesGone see {@link CoordinatorStop#blockers}; the gate makes no such exception
      * @param asks whether the coordinator itself asks and stops after a permission, which is then recorded
      */
     public synchronized GateAnswer coordinatorStop(
@@ -87,8 +95,8 @@ public final class Stops {
                         List.of("the leading coordinator stops after the others: " + String.join(", ", others)));
             }
         }
-        GateAnswer answer =
-                GateAnswer.of(CoordinatorStop.blockers(seen, coordinatorsSinceMs.keySet(), ledMs, storesGone, name));
+        GateAnswer answer = GateAnswer.of(
+                CoordinatorStop.blockers(seen, coordinatorsSinceMs.keySet(), ledMs, storesGone && asks, name));
         if (asks && answer.reasons().isEmpty()) {
             coordinatorsSinceMs.put(name, nowMs);
         }

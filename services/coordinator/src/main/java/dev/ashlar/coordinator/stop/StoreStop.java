@@ -35,8 +35,19 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *   <li>A leader that has led for less than {@link #COLLECT_MS} does not know which stops the leader before it allowed,
  *       so it refuses.
  * </ol>
+ *
+ * <p>The exceptions 3 and 4 are for a process that has to end, and for which waiting is in vain. The gate asks whether a
+ * stop is harmless, so it makes neither.
  */
 public final class StoreStop {
+    /** Who asks. */
+    enum Question {
+        /** A store that was told to stop: is waiting of use? */
+        STOP,
+        /** A person or a script: would every shard of the store serve without it? */
+        GATE
+    }
+
     /**
      * How long a new leader refuses stops: the previous leader's permission may be on its way for some seconds, and the
      * reports that it was based on are some seconds older.
@@ -55,6 +66,7 @@ public final class StoreStop {
      */
     static final long READY_MS = 3_000;
 
+    private final Question question;
     private final ClusterState state;
     private final Observed observed;
     private final Set<StoreId> stopping;
@@ -62,7 +74,14 @@ public final class StoreStop {
     private final long nowMs;
     private final ShardReasons reasons = new ShardReasons();
 
-    private StoreStop(ClusterState state, Observed observed, Set<StoreId> stopping, StoreRecord store, long nowMs) {
+    private StoreStop(
+            Question question,
+            ClusterState state,
+            Observed observed,
+            Set<StoreId> stopping,
+            StoreRecord store,
+            long nowMs) {
+        this.question = question;
         this.state = state;
         this.observed = observed;
         this.stopping = stopping;
@@ -75,8 +94,13 @@ public final class StoreStop {
      *
      * @param stopping stores that were allowed to stop
      */
-    public static List<String> blockers(
-            ClusterState state, Observed observed, Set<StoreId> stopping, StoreRecord store, long nowMs) {
+    static List<String> blockers(
+            Question question,
+            ClusterState state,
+            Observed observed,
+            Set<StoreId> stopping,
+            StoreRecord store,
+            long nowMs) {
         List<ShardRecord> votes = state.shards().values().stream()
                 .filter(shard -> shard.on(store.id())
                         .filter(replica -> replica.kind() == ReplicaRecord.Kind.VOTER)
@@ -87,7 +111,7 @@ public final class StoreStop {
             return List.of("the leading coordinator was elected " + ledMs / 1_000
                     + " s ago and is still collecting heartbeats");
         }
-        StoreStop stop = new StoreStop(state, observed, stopping, store, nowMs);
+        StoreStop stop = new StoreStop(question, state, observed, stopping, store, nowMs);
         votes.forEach(stop::checkShard);
         return stop.reasons.lines();
     }
@@ -99,9 +123,10 @@ public final class StoreStop {
         int wanted = Math.max(voters.size(), state.replicasWanted());
         int majority = voters.size() / 2 + 1;
         Optional<LeaderSeen> leader = observed.leader(shard.shard(), nowMs);
-        if (wanted <= 2
+        boolean waitingIsInVain = wanted <= 2
                 || (leader.isEmpty() && leaderlessMs(shard) >= GONE_MS)
-                || voters.stream().filter(voter -> !isGone(shard, voter)).count() < majority) {
+                || voters.stream().filter(voter -> !isGone(shard, voter)).count() < majority;
+        if (waitingIsInVain && question == Question.STOP) {
             return;
         }
         List<String> missing = new ArrayList<>();
@@ -123,7 +148,12 @@ public final class StoreStop {
         if (sound < majority || another) {
             missing.forEach(why -> reasons.add(shard.shard(), why));
             if (missing.isEmpty()) {
-                reasons.add(shard.shard(), voters.size() + " of " + wanted + " voters");
+                reasons.add(
+                        shard.shard(),
+                        voters.size() < wanted
+                                ? voters.size() + " of " + wanted + " voters"
+                                : "of " + wanted + (wanted == 1 ? " voter" : " voters")
+                                        + " none may be missing: no majority would be left");
             }
         }
     }

@@ -61,6 +61,15 @@ class CoordinatorStopTest {
     }
 
     @Test
+    void gateKeepsTheMajorityWithoutStoresToo() {
+        CoordinatorsSeen silent = new CoordinatorsSeen("coordinator-0", THREE, List.of("coordinator-1"), Map.of());
+
+        assertThat(stops.coordinatorStop(silent, LED_MS, true, "coordinator-2", false, NOW)
+                        .reasons())
+                .containsExactly("coordinator-1 does not answer");
+    }
+
+    @Test
     void withoutStoresLeaderDoesNotWaitForCoordinatorsThatStay() {
         assertThat(stopWithoutStores("coordinator-0", NOW)).isNotEmpty();
         assertThat(stopWithoutStores("coordinator-0", NOW + Stops.COORDINATOR_STOPS_MS - 1))

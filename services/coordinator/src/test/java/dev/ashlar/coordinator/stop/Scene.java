@@ -43,8 +43,8 @@ final class Scene {
         state = after(state, commands);
     }
 
-    /** The reasons against the stop of a store. */
-    List<String> blockers(String name) {
+    /** The reasons for which the gate of a store says hold. */
+    List<String> gate(String name) {
         return stops.mayStop(state, observed(), record(name), NOW).reasons();
     }
 

@@ -101,7 +101,9 @@ class StoreStopTest {
     void storeStopsWhenShardsKeepTheirMajority(String what, String name, String reason, Consumer<Scene> trouble) {
         Scene scene = sound();
         trouble.accept(scene);
-        List<String> reasons = scene.blockers(name);
+        List<String> gate = scene.gate(name);
+        List<String> reasons = scene.stop(name);
+        assertThat(gate).as("the gate is at least as strict").containsAll(reasons);
         if (reason.isEmpty()) {
             assertThat(reasons).isEmpty();
         } else {
@@ -162,18 +164,49 @@ class StoreStopTest {
     }
 
     @Test
+    void gateProceedsWhileAMajorityIsLeft() {
+        Scene scene = sound();
+        assertThat(scene.gate("store-0")).isEmpty();
+        down("store-1").accept(scene);
+        assertThat(scene.gate("store-0")).contains("shard 0: store-1 is down");
+    }
+
+    @Test
+    void gateHoldsForShardWithOneOrTwoVoters() {
+        Scene one = new Scene(placed(withStores(1, 1, "store-0", "store-1"), "store-0"));
+        assertThat(one.gate("store-0"))
+                .containsExactly("shard 0: of 1 voter none may be missing: no majority would be left");
+        assertThat(one.gate("store-1")).as("it has no replica").isEmpty();
+        assertThat(one.stop("store-0")).isEmpty();
+        assertThat(one.gate("store-0")).as("after the permission to stop").isNotEmpty();
+
+        Scene two = new Scene(placed(withStores(1, 2, "store-0", "store-1"), "store-0 store-1"));
+        assertThat(two.gate("store-1"))
+                .containsExactly("shard 0: of 2 voters none may be missing: no majority would be left");
+    }
+
+    @Test
+    void gateHoldsForShardThatHasLostItsMajority() {
+        Scene scene = new Scene(placed(withStores(1, 3, "store-0", "store-1", "store-2"), "store-0 store-1 store-2"));
+        down("store-0", "store-1").accept(scene);
+
+        assertThat(scene.gate("store-2")).contains("shard 0: store-0 is down", "shard 0: store-1 is down");
+        assertThat(scene.stop("store-2")).as("waiting protects nothing").isEmpty();
+    }
+
+    @Test
     void stopWaitsForShardWithMissingVoter() {
         ClusterState state = withStores(1, 3, "store-0", "store-1", "store-2", "store-3");
         Scene scene = new Scene(placed(state, "store-0 store-1"));
-        assertThat(scene.blockers("store-1")).containsExactly("shard 0: 2 of 3 voters");
-        assertThat(scene.blockers("store-3")).as("it has no replica").isEmpty();
+        assertThat(scene.stop("store-1")).containsExactly("shard 0: 2 of 3 voters");
+        assertThat(scene.stop("store-3")).as("it has no replica").isEmpty();
     }
 
     @Test
     void stopIsAllowedBeforeShardsArePlaced() {
         Scene scene = new Scene(withStores(3, 3, "store-0", "store-1"));
         scene.leadingSinceMs = NOW;
-        assertThat(scene.blockers("store-0")).isEmpty();
+        assertThat(scene.stop("store-0")).isEmpty();
     }
 
     private static Arguments row(String what, String name, String reason, Consumer<Scene> trouble) {

@@ -75,8 +75,11 @@ class CommandLineTest {
         assertThat(ok("status")).contains(store);
         assertThat(ok("status", "-o", "json")).contains("\"cluster_id\"");
         assertThat(ok("events", "--coordinator", coordinators)).isNotBlank();
-        Ran gate = AshlarCli.run(stores, "gate", store, "--coordinator", coordinators);
-        assertThat(gate.exit()).as(gate.output()).isBetween(0, 1);
+        cluster.await("the gate of the only store to give its reason", () -> {
+            Ran gate = AshlarCli.run(stores, "gate", store, "--coordinator", coordinators);
+            assertThat(gate.exit()).as(gate.output()).isEqualTo(1);
+            return gate.output().contains("no majority would be left");
+        });
     }
 
     @Test
