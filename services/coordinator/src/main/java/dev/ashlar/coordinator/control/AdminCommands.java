@@ -107,13 +107,10 @@ public final class AdminCommands {
      */
     public CompletableFuture<AdminAnswer> finish(int format, List<String> olderCoordinators, Actor actor) {
         ClusterState state = control.seen().state();
+        Rollout.requireFinished(state, format, olderCoordinators);
         int now = state.meta().formatVersion();
         if (format <= now) {
             return CompletableFuture.completedFuture(new AdminAnswer("cluster", "data format " + now, false));
-        }
-        if (!olderCoordinators.isEmpty()) {
-            throw conflict("these coordinators are not known to read data format " + format + ": "
-                    + String.join(", ", olderCoordinators));
         }
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
                 .thenCompose(done -> recordFinalize(format, actor))

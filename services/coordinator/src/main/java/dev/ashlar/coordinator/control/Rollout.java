@@ -1,0 +1,47 @@
+package dev.ashlar.coordinator.control;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.coordinator.state.ClusterState;
+import dev.ashlar.coordinator.state.StoreRecord;
+
+/**
+ * Check that no rollout is in progress, before {@code finalize}. Every coordinator that receives the request makes it, not
+ * only the leader: a leader of an older version would report success for its own newest data format.
+ */
+public final class Rollout {
+    private Rollout() {}
+
+    /**
+     * Throws {@code conflict} while the stores run different versions, or a new data format waits for a coordinator.
+     *
+     * @param format the newest data format that this coordinator reads
+     * @param olderCoordinators coordinators that are not known to read this format
+     */
+    public static void requireFinished(ClusterState state, int format, List<String> olderCoordinators) {
+        Map<String, String> storesByVersion = state.presentStores().stream()
+                .collect(Collectors.groupingBy(
+                        StoreRecord::version,
+                        TreeMap::new,
+                        Collectors.mapping(store -> store.id().name(), Collectors.joining(", "))));
+        if (storesByVersion.size() > 1) {
+            throw unfinished("the stores run different versions: "
+                    + storesByVersion.entrySet().stream()
+                            .map(stores -> stores.getKey() + " on " + stores.getValue())
+                            .collect(Collectors.joining("; ")));
+        }
+        if (state.initialized() && format > state.meta().formatVersion() && !olderCoordinators.isEmpty()) {
+            throw unfinished("these coordinators are not known to read data format " + format + ": "
+                    + String.join(", ", olderCoordinators));
+        }
+    }
+
+    private static ApiException unfinished(String why) {
+        return new ApiException(ErrorCode.CONFLICT, why + ". Nothing was changed; finish the rollout first");
+    }
+}

@@ -1,0 +1,50 @@
+package dev.ashlar.coordinator.control;
+
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.coordinator.state.ClusterCommand;
+import dev.ashlar.coordinator.state.ClusterState;
+
+import static dev.ashlar.coordinator.Fixtures.after;
+import static dev.ashlar.coordinator.Fixtures.id;
+import static dev.ashlar.coordinator.Fixtures.withStores;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class RolloutTest {
+    private final ClusterState old = withStores(1, 3, "a", "b", "c");
+    private final int format = old.meta().formatVersion();
+
+    @Test
+    void storesOfDifferentVersionsAreARolloutEvenWithoutANewFormat() {
+        ClusterState canary = after(old, upgraded("c"));
+
+        assertThatThrownBy(() -> Rollout.requireFinished(canary, format, List.of()))
+                .isInstanceOfSatisfying(ApiException.class, refusal -> assertThat(refusal.code())
+                        .isEqualTo(ErrorCode.CONFLICT))
+                .hasMessageContaining("0.1.0 on a, b; 0.2.0 on c");
+        assertThatCode(() -> Rollout.requireFinished(after(canary, upgraded("a"), upgraded("b")), format, List.of()))
+                .doesNotThrowAnyException();
+    }
+
+    @Test
+    void newFormatWaitsForOlderCoordinators() {
+        assertThatThrownBy(() -> Rollout.requireFinished(old, format + 1, List.of("coordinator-0")))
+                .hasMessageContaining("not known to read data format " + (format + 1) + ": coordinator-0");
+    }
+
+    @Test
+    void silentCoordinatorDoesNotMatterWithoutANewFormat() {
+        assertThatCode(() -> Rollout.requireFinished(old, format, List.of("coordinator-0")))
+                .doesNotThrowAnyException();
+    }
+
+    private ClusterCommand upgraded(String name) {
+        return new ClusterCommand.RegisterStore(id(name), "", name + ":8080", name + ":8090", "0.2.0", format, 9);
+    }
+}
