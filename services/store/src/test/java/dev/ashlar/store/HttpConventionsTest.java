@@ -130,6 +130,12 @@ class HttpConventionsTest extends Contract {
         assertThat(send("GET", "/v1/kv/part", null).body()).isEqualTo("0123456789");
     }
 
+    @Test
+    void aCharsetAsContentEncodingAndARangeOfTheWholeValueAreTaken() throws Exception {
+        send("PUT", "/v1/kv/whole", "x", "Content-Encoding", "UTF-8", "Content-Range", "bytes 0-0/1");
+        assertThat(send("GET", "/v1/kv/whole", null).body()).isEqualTo("x");
+    }
+
     @ParameterizedTest
     @CsvSource({"PUT, /v1/kv/packed", "POST, /v1/txn", "POST, /v1/batch", "POST, /v1/locks/packed"})
     void anEncodedBodyIsRefusedByItsName(String method, String path) throws Exception {

@@ -1,7 +1,12 @@
 package dev.ashlar.access.answer;
 
+import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
+import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 
@@ -10,6 +15,17 @@ import dev.ashlar.common.error.ErrorCode;
 
 /** Form in which bodies are taken: whole, and not encoded. */
 public final class BodyForm {
+    /**
+     * The content codings of IANA's registry, and common ones outside it. Any other {@code Content-Encoding} is ignored:
+     * hand-written clients put a charset there.
+     */
+    private static final Set<String> CODINGS = Set.of(
+            ("aes128gcm aws-chunked br bzip2 compress dcb dcz deflate exi gzip lz4 lzma pack200-gzip snappy x-bzip2"
+                            + " x-compress x-gzip x-snappy-framed xz zstd")
+                    .split(" ", -1));
+
+    private static final Pattern FROM_THE_START = Pattern.compile("(?i)bytes 0-(\\d{1,18})/(\\d{1,18})");
+
     private BodyForm() {}
 
     /**
@@ -17,20 +33,55 @@ public final class BodyForm {
      * value, which would replace the whole.
      */
     public static Optional<ApiException> refusal(HttpServerRequest request) {
-        String encoding = request.getHeader(HttpHeaders.CONTENT_ENCODING);
-        if (encoding != null && !encoding.isBlank() && !encoding.strip().equalsIgnoreCase("identity")) {
+        Optional<String> coding = coding(request.headers());
+        if (coding.isPresent()) {
             request.response().putHeader(HttpHeaders.ACCEPT_ENCODING, HttpHeaders.IDENTITY);
             return Optional.of(new ApiException(
                     ErrorCode.UNSUPPORTED_MEDIA_TYPE,
-                    "Content-Encoding " + encoding
+                    "Content-Encoding " + coding.get()
                             + " is not supported. Nothing was changed; send the body without it, or"
                             + " give a packed value its own Content-Type, such as application/gzip"));
         }
-        if (request.headers().contains(HttpHeaders.CONTENT_RANGE)) {
-            return Optional.of(new ApiException(
-                    ErrorCode.INVALID_ARGUMENT,
-                    "Content-Range is not supported: a value is written as a whole. Nothing was changed"));
+        if (isPart(request.headers())) {
+            return Optional.of(
+                    new ApiException(
+                            ErrorCode.INVALID_ARGUMENT,
+                            "Content-Range names a part, but a value is written as a whole. Nothing was changed; send all of it"));
         }
         return Optional.empty();
+    }
+
+    /** The first content coding that the headers name. */
+    static Optional<String> coding(MultiMap headers) {
+        if (!headers.contains(HttpHeaders.CONTENT_ENCODING)) {
+            return Optional.empty();
+        }
+        for (String header : headers.getAll(HttpHeaders.CONTENT_ENCODING)) {
+            for (String name : header.toLowerCase(Locale.ROOT).split("[,;\\s]", -1)) {
+                if (CODINGS.contains(name)) {
+                    return Optional.of(name);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the headers have a {@code Content-Range} that is not the whole value. */
+    static boolean isPart(MultiMap headers) {
+        if (!headers.contains(HttpHeaders.CONTENT_RANGE)) {
+            return false;
+        }
+        String length = headers.get(HttpHeaders.CONTENT_LENGTH);
+        return !headers.getAll(HttpHeaders.CONTENT_RANGE).stream().allMatch(range -> isWhole(range.strip(), length));
+    }
+
+    /** @param length of the body; null for a chunked one */
+    private static boolean isWhole(String range, String length) {
+        Matcher bytes = FROM_THE_START.matcher(range);
+        if (!bytes.matches()) {
+            return range.equalsIgnoreCase("bytes */0") && "0".equals(length);
+        }
+        return Long.parseLong(bytes.group(1)) + 1 == Long.parseLong(bytes.group(2))
+                && (length == null || length.equals(bytes.group(2)));
     }
 }
