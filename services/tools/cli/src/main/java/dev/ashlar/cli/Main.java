@@ -1,7 +1,6 @@
 package dev.ashlar.cli;
 
 import java.nio.file.InvalidPathException;
-import java.util.ArrayList;
 import java.util.List;
 
 import dev.ashlar.cli.syntax.Given;
@@ -76,9 +75,8 @@ public final class Main {
         if (command == null) {
             return noCommand(terminal, common, word, line);
         }
-        List<String> others = new ArrayList<>(line);
-        others.remove(at);
-        Parser.Parsed parsed = Parser.parse(common, command.syntax(), others);
+        Parser.Parsed parsed =
+                Parser.parse(common, command.syntax(), line.subList(0, at), line.subList(at + 1, line.size()));
         if (parsed.common().has("--help")) {
             return about(terminal, "help", word);
         }

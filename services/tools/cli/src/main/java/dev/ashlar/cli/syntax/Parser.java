@@ -1,7 +1,9 @@
 package dev.ashlar.cli.syntax;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Reads the words of a command line.
@@ -13,6 +15,8 @@ import java.util.List;
  *       look like is an argument: a dash alone or before a blank, a negative number, and three dashes, with which
  *       certificates and YAML begin.
  *   <li>An option of the command hides a common one of the same name.
+ *   <li>An option with a value is given once. A common option may stand once more behind the name of the command, and
+ *       wins there: an alias or a wrapper script puts its defaults in front.
  * </ol>
  */
 public final class Parser {
@@ -23,6 +27,8 @@ public final class Parser {
     private final Given commonGiven;
     private final Given given;
     private final List<String> words = new ArrayList<>();
+    /** Options with a value on the side of the command's name that is being read. */
+    private final Set<String> seen = new HashSet<>();
 
     private Parser(Syntax common, Syntax syntax) {
         this.common = common;
@@ -38,9 +44,17 @@ public final class Parser {
      */
     public record Parsed(Given common, Given given) {}
 
+    /** Reads the words behind the name of a command. */
     public static Parsed parse(Syntax common, Syntax syntax, List<String> line) {
+        return parse(common, syntax, List.of(), line);
+    }
+
+    /** Reads the words in front of the name of a command, and those behind it. */
+    public static Parsed parse(Syntax common, Syntax syntax, List<String> front, List<String> behind) {
         Parser parser = new Parser(common, syntax);
-        parser.read(line);
+        List<String> line = new ArrayList<>(front);
+        line.addAll(behind);
+        parser.read(line, front.size());
         if (!parser.asksForHelp()) {
             parser.place();
             parser.complete();
@@ -67,19 +81,27 @@ public final class Parser {
         return commonGiven.has("--help") || commonGiven.has("--version");
     }
 
-    private void read(List<String> line) {
+    private void read(List<String> line, int commandAt) {
         for (int i = 0; i < line.size(); i++) {
+            if (i == commandAt) {
+                seen.clear();
+            }
             String word = line.get(i);
             if (word.equals("--")) {
                 words.addAll(line.subList(i + 1, line.size()));
                 return;
             }
-            if (!word.startsWith("-") || word.startsWith("---") || word.matches("-|-\\s(?s:.*)|-[0-9.]+")) {
+            if (!word.startsWith("-") || word.startsWith("---") || word.matches("-|-\\s(?s:.*)") || isNumber(word)) {
                 words.add(word);
             } else {
                 i += word.charAt(1) == '-' ? longOption(line, i) : shortOptions(line, i);
             }
         }
+    }
+
+    /** Whether a word that begins with a dash is a negative number in any notation, such as -1e3 or -0x1F. */
+    private static boolean isNumber(String word) {
+        return word.matches("-[0-9.](?s:.*)|-Infinity|-NaN");
     }
 
     /** Gives the number of further words that it took. */
@@ -96,13 +118,15 @@ public final class Parser {
             return option.flag() ? set(option, "") : set(option, next(line, at, option)) + 1;
         }
         String value = word.substring(equals + 1);
-        if (!option.flag()) {
-            return set(option, value);
+        return option.flag() ? setFlag(option, value) : set(option, value);
+    }
+
+    private int setFlag(Syntax.Option option, String value) {
+        boolean isTrue = value.equalsIgnoreCase("true");
+        if (!isTrue && !value.equalsIgnoreCase("false")) {
+            throw new WrongSyntax(syntax, option.name() + " takes no value");
         }
-        if (!value.equals("true") && !value.equals("false")) {
-            throw new WrongSyntax(syntax, name + " takes no value");
-        }
-        return value.equals("true") ? set(option, "") : 0;
+        return isTrue ? set(option, "") : 0;
     }
 
     private int shortOptions(List<String> line, int at) {
@@ -123,6 +147,9 @@ public final class Parser {
                         ? set(option, next(line, at, option)) + 1
                         : set(option, value.startsWith("=") ? value.substring(1) : value);
             }
+            if (word.startsWith("=", i + 1)) {
+                return setFlag(option, word.substring(i + 2));
+            }
             set(option, "");
         }
         return 0;
@@ -135,7 +162,7 @@ public final class Parser {
 
     private int set(Syntax.Option option, String value) {
         Given to = syntax.find(option.name()) == option ? given : commonGiven;
-        if (!option.flag() && !option.many() && !to.texts(option.name()).isEmpty()) {
+        if (!option.flag() && !option.many() && !seen.add(option.name())) {
             throw new WrongSyntax(syntax, option.name() + " is given twice");
         }
         to.add(option.name(), value);

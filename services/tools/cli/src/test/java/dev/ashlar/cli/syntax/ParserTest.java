@@ -32,6 +32,8 @@ class ParserTest {
                 "k -eURL v -ft5s",
                 "k v --endpoint=URL --ttl=5s --force",
                 "--force=true -e=URL -t=5s -- k v",
+                "--force=TRUE -e URL -t 5s k v",
+                "-f=True -e URL -t 5s k v",
                 "-ft 5s k --endpoint URL -- v"
             })
     void optionsStandAnywhereAndInEveryUsualForm(String line) {
@@ -57,6 +59,22 @@ class ParserTest {
     void aValueThatBeginsWithDashesAsNoOptionDoesIsOne(String value) {
         assertThat(Parser.parse(COMMON, syntax, List.of("k", value)).given().text("VALUE"))
                 .isEqualTo(value);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-1e3", "-0x1F", "-1.5E-7", "-.5", "-017", "-2f", "-0x1p3", "-Infinity", "-NaN"})
+    void aNegativeNumberOfAnyNotationIsAValue(String number) {
+        assertThat(parse("k " + number).given().text("VALUE")).isEqualTo(number);
+    }
+
+    @Test
+    void aCommonOptionBehindTheCommandWinsOverOneInFront() {
+        Given common = Parser.parse(COMMON, syntax, List.of("-e", "A", "-o", "json"), List.of("k", "-e", "B"))
+                .common();
+
+        assertThat(common.text("--endpoint")).isEqualTo("B");
+        assertThat(common.text("--output")).isEqualTo("json");
+        assertThatThrownBy(() -> parse("k -e A -e B")).hasMessage("--endpoint is given twice");
     }
 
     @Test
