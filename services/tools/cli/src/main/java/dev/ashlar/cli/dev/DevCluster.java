@@ -34,7 +34,13 @@ public final class DevCluster {
     /** Runs until the JVM is asked to end (Ctrl-C, SIGTERM); all processes are gone when it does. */
     public void run(Map<Service, List<String>> programs, boolean fresh) throws IOException, InterruptedException {
         awaitSurvivors();
-        PortCheck.requireFree(options);
+        try (PortClaim _ = PortCheck.claim(options)) {
+            supervise(programs, fresh);
+        }
+    }
+
+    private void supervise(Map<Service, List<String>> programs, boolean fresh)
+            throws IOException, InterruptedException {
         boolean found = useData(fresh);
         out.println("Ashlar: " + Counted.of(options.stores(), "store") + ", "
                 + Counted.of(options.coordinators(), "coordinator") + ", " + Counted.of(options.shards(), "shard")

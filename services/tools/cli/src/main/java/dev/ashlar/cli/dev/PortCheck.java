@@ -13,18 +13,23 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.launch.Service;
 
 /** Finds ports that are taken before anything starts: a process that dies of a port says so only in its log. */
-public final class PortCheck {
+final class PortCheck {
     private static final int OFFSET_STEP = 1000;
     private static final int TOLD_MAX = 4;
 
     private PortCheck() {}
 
-    /** Ends with one line that names the ports, who has them, and an offset that is free. */
-    public static void requireFree(DevOptions options) {
-        List<Integer> taken = taken(options);
+    /**
+     * Claims the ports until the result is closed. If any is taken, ends with one line that names the ports, who has them,
+     * and an offset that is free.
+     */
+    static PortClaim claim(DevOptions options) {
+        PortClaim claim = new PortClaim(ports(options));
+        List<Integer> taken = taken(options, claim);
         if (taken.isEmpty()) {
-            return;
+            return claim;
         }
+        claim.close();
         List<String> told = new ArrayList<>();
         for (int port : taken.subList(0, Math.min(TOLD_MAX, taken.size()))) {
             told.add(
@@ -43,25 +48,31 @@ public final class PortCheck {
                         + ".");
     }
 
-    /** The ports of the plan on which something listens, in ascending order. */
-    public static List<Integer> taken(DevOptions options) {
-        List<Integer> taken = new ArrayList<>();
+    /** The ports of the plan on which something listens or which another run has claimed, in ascending order. */
+    static List<Integer> taken(DevOptions options) {
+        try (PortClaim claim = new PortClaim(ports(options))) {
+            return taken(options, claim);
+        }
+    }
+
+    private static List<Integer> taken(DevOptions options, PortClaim claim) {
+        return ports(options).stream()
+                .filter(port -> claim.isRefused(port) || !free(port))
+                .toList();
+    }
+
+    private static List<Integer> ports(DevOptions options) {
+        List<Integer> ports = new ArrayList<>();
         for (Service service : Service.values()) {
             for (int i = 0; i < options.plan().count(service); i++) {
-                for (int port : options.ports().of(service, i).all()) {
-                    if (!free(port)) {
-                        taken.add(port);
-                    }
-                }
+                ports.addAll(options.ports().of(service, i).all());
             }
         }
         for (int i = 0; options.etcd() && i < options.stores(); i++) {
-            if (!free(options.ports().etcd(i))) {
-                taken.add(options.ports().etcd(i));
-            }
+            ports.add(options.ports().etcd(i));
         }
-        taken.sort(null);
-        return taken;
+        ports.sort(null);
+        return ports;
     }
 
     private static OptionalInt freeOffset(DevOptions options) {

@@ -127,12 +127,23 @@ class LocalClusterLifeTest {
         int port = options.ports().of(Service.STORE, 1).http();
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertThat(socket.isBound()).isTrue();
-            assertThatThrownBy(() -> PortCheck.requireFree(options))
+            assertThatThrownBy(() -> PortCheck.claim(options))
                     .isInstanceOf(CliException.class)
                     .hasMessageContaining("port " + port)
                     .hasMessageContaining("--port-offset");
         }
-        PortCheck.requireFree(options);
+        PortCheck.claim(options).close();
+    }
+
+    @Test
+    void aSecondRunIsRefusedBeforeTheProcessesOfTheFirstListen() {
+        DevOptions options = options();
+        try (PortClaim _ = PortCheck.claim(options)) {
+            assertThatThrownBy(() -> PortCheck.claim(options))
+                    .isInstanceOf(CliException.class)
+                    .hasMessageContainingAll("are taken", "--port-offset");
+        }
+        PortCheck.claim(options).close();
     }
 
     @Test
