@@ -121,6 +121,7 @@ public final class ScriptedStore implements AutoCloseable {
         }
         asked.add(request);
         sleep(pause);
+        exchange.getResponseHeaders().set("Ashlar-Revision", "1");
         Answer next = answers.size() > 1 ? answers.removeFirst() : answers.getFirst();
         if (next == BROKEN) {
             exchange.close();

@@ -56,7 +56,8 @@ final class Training {
     }
 
     private static byte[] answer(String json) {
-        return ("HTTP/1.1 200 OK\r\nETag: \"1\"\r\nContent-Type: application/json\r\nContent-Length: " + json.length()
+        return ("HTTP/1.1 200 OK\r\nETag: \"1\"\r\nAshlar-Revision: 1\r\n"
+                        + "Content-Type: application/json\r\nContent-Length: " + json.length()
                         + "\r\n\r\n" + json)
                 .getBytes(StandardCharsets.US_ASCII);
     }

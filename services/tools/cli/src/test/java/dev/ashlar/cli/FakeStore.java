@@ -30,6 +30,8 @@ final class FakeStore implements Closeable {
     private final Deque<Canned> answers = new ConcurrentLinkedDeque<>();
     final List<Asked> asked = new CopyOnWriteArrayList<>();
 
+    private volatile boolean isAshlar = true;
+
     FakeStore() {
         try {
             server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -54,6 +56,12 @@ final class FakeStore implements Closeable {
         return this;
     }
 
+    /** Serves a web page at every path, as an ingress or a login page does. */
+    FakeStore servesPage() {
+        isAshlar = false;
+        return answers(200, "<html>Sign in</html>", "Content-Type", "text/html; charset=utf-8");
+    }
+
     FakeStore refuses(int status, String code, String detail, String... headers) {
         return answers(
                 status,
@@ -75,6 +83,9 @@ final class FakeStore implements Closeable {
                 body));
         // The last answer stays.
         Canned canned = answers.size() > 1 ? answers.removeFirst() : answers.getFirst();
+        if (isAshlar) {
+            exchange.getResponseHeaders().set("Ashlar-Revision", "1");
+        }
         canned.headers().forEach(exchange.getResponseHeaders()::set);
         byte[] bytes = canned.body();
         exchange.sendResponseHeaders(canned.status(), bytes.length == 0 ? -1 : bytes.length);

@@ -74,6 +74,7 @@ final class LockingStore implements Closeable {
             exchange.close();
             return;
         }
+        exchange.getResponseHeaders().set("Ashlar-Revision", "1");
         byte[] body = answer.get().substring(4).getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(
                 Integer.parseInt(answer.get().substring(0, 3)), body.length == 0 ? -1 : body.length);

@@ -123,6 +123,40 @@ class WhichClusterTest {
     }
 
     @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get k",
+                "get k --ttl",
+                "put k v",
+                "del k",
+                "del k --prefix",
+                "ls",
+                "lock l --owner me",
+                "lock l --release --owner me",
+                "watch",
+                "keyspace create team",
+                "keyspace delete team",
+                "status"
+            })
+    void aPageAtEveryPathIsNoSuccess(String line) {
+        Ran ran = Ran.ashlar(Map.of("ASHLAR_ENDPOINT", store.servesPage().url()), "", line.split(" ", -1));
+
+        assertThat(ran.exit()).as(ran.err()).isEqualTo(ExitCode.REFUSED.number());
+        assertThat(ran.out()).isEmpty();
+        assertThat(ran.err()).contains("did not answer as an Ashlar server does");
+    }
+
+    @Test
+    void anEndpointBehindTheCommandWinsOverThatOfAnAlias() {
+        store.answers(200, "v");
+
+        Ran ran = Ran.ashlar("-e", other.url(), "-o", "table", "get", "k", "-e", store.url(), "-o", "table");
+
+        assertThat(ran.out()).as(ran.err()).isEqualTo("v");
+        assertThat(other.asked).isEmpty();
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"get a", "del a", "ls"})
     void aWebServerIsNoMissingKeyEither(String line) {
         other.answers(404, "<html>no such page");

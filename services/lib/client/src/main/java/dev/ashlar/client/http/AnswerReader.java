@@ -17,6 +17,8 @@ import java.util.function.BiPredicate;
 final class AnswerReader {
     private static final int LINE_BYTES_MAX = 64 << 10;
     private static final int HEADERS_MAX = 1_000;
+    /** As the client of the JDK says it: a server that speaks TLS responds with other bytes, or not at all. */
+    private static final String NO_HTTP = "the header received no bytes of HTTP";
 
     /** A class instead of a lambda, which costs a process that ends soon more than the answer. */
     private static final class All implements BiPredicate<String, String> {
@@ -27,6 +29,7 @@ final class AnswerReader {
     }
 
     private final InputStream in;
+    private boolean begun;
 
     AnswerReader(InputStream in) {
         this.in = in;
@@ -47,9 +50,9 @@ final class AnswerReader {
     private int status() throws IOException {
         String line = line();
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
-            // As the client of the JDK says it: a server that speaks TLS answers so, or not at all.
-            throw new IOException("the header received no bytes of HTTP");
+            throw new IOException(NO_HTTP);
         }
+        begun = true;
         try {
             return Integer.parseInt(line.substring(9, 12));
         } catch (NumberFormatException notHttp) {
@@ -83,8 +86,18 @@ final class AnswerReader {
         if (first(headers, "transfer-encoding").toLowerCase(Locale.ROOT).endsWith("chunked")) {
             return chunks();
         }
+        requireOneLength(headers.getOrDefault("content-length", List.of()));
         String length = first(headers, "content-length");
         return length.isEmpty() ? in.readAllBytes() : exactly(number(length, 10));
+    }
+
+    /** With different lengths, nobody knows where the body ends (RFC 9112, 6.3). */
+    static void requireOneLength(List<String> contentLengths) throws IOException {
+        for (String length : contentLengths) {
+            if (!length.equals(contentLengths.get(0))) {
+                throw new IOException("the response has different Content-Lengths: " + contentLengths);
+            }
+        }
     }
 
     private byte[] chunks() throws IOException {
@@ -127,9 +140,11 @@ final class AnswerReader {
     private String line() throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream(64);
         for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0 || line.size() > LINE_BYTES_MAX) {
-                throw new IOException(
-                        b < 0 ? "the header received no bytes of HTTP" : "a line of the header is too long");
+            if (b < 0) {
+                throw new IOException(begun ? "the connection ended in the middle of the response" : NO_HTTP);
+            }
+            if (line.size() > LINE_BYTES_MAX) {
+                throw new IOException("a line of the header is too long");
             }
             line.write(b);
         }

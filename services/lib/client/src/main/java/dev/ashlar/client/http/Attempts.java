@@ -128,7 +128,24 @@ final class Attempts {
         if (unknown.isPresent() && Verdict.of(answer) != Verdict.DECIDED) {
             throw Problem.unknown(call, unknown.get());
         }
+        if (answer.ok() && !isOfAshlar(answer)) {
+            throw unknown.<RuntimeException>map(why -> Problem.unknown(call, why))
+                    .orElseGet(() -> JsonValue.notUnderstood(answer));
+        }
         return new Answer(answer.from(), answer.status(), answer.headers(), answer.body(), unknown.isPresent());
+    }
+
+    /**
+     * Whether a success is that of an Ashlar server, and not of an ingress or a login page that serves every path. A value
+     * may be anything and a deletion has no body, so those must have a revision. Other responses of the API are no pages.
+     */
+    private boolean isOfAshlar(Answer answer) {
+        String path = call.path();
+        if (path.startsWith("/v1/kv/")
+                || (path.startsWith("/v1/locks/") && call.method().equals("DELETE"))) {
+            return !answer.header("Ashlar-Revision").isEmpty();
+        }
+        return !(path.startsWith("/v1/") && answer.header("Content-Type").startsWith("text/html"));
     }
 
     private RuntimeException nobody() {

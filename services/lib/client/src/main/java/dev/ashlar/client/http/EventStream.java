@@ -36,6 +36,7 @@ public final class EventStream implements AutoCloseable {
     /** An event with the id to go on after it. */
     public record Event(String id, String name, String data) {}
 
+    private static final String TYPE = "text/event-stream";
     private static final long SILENCE_MS_MAX = 31_000;
     private static final long PAUSE_MS = 250;
     private static final long TRY_MS_MIN = 1_000;
@@ -84,6 +85,13 @@ public final class EventStream implements AutoCloseable {
             HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
             try (InputStream body = response.body()) {
                 if (response.statusCode() == 200) {
+                    if (!response.headers()
+                            .firstValue("Content-Type")
+                            .orElse(TYPE)
+                            .startsWith(TYPE)) {
+                        throw JsonValue.notUnderstood(
+                                new Answer(endpoint, 200, response.headers(), body.readNBytes(80)));
+                    }
                     blockNanos = System.nanoTime();
                     open = body;
                     try {

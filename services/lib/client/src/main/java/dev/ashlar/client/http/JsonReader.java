@@ -169,7 +169,8 @@ final class JsonReader {
         int code = 0;
         for (int i = 0; i < 4; i++) {
             int digit = at < json.length() ? Character.digit(json.charAt(at), 16) : -1;
-            if (digit < 0) {
+            // Character.digit takes the digits of all scripts.
+            if (digit < 0 || json.charAt(at) > 'f') {
                 throw wrong("four hexadecimal digits");
             }
             code = code * 16 + digit;

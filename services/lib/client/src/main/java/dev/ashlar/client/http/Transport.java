@@ -22,7 +22,9 @@ interface Transport extends AutoCloseable {
     record Pooled(HttpClient http, Connection connection) implements Transport {
         @Override
         public Answer send(URI endpoint, Call call, Duration limit) throws IOException, InterruptedException {
-            return answer(endpoint, http.send(request(endpoint, call, limit), BodyHandlers.ofByteArray()));
+            HttpResponse<byte[]> response = http.send(request(endpoint, call, limit), BodyHandlers.ofByteArray());
+            AnswerReader.requireOneLength(response.headers().allValues("Content-Length"));
+            return answer(endpoint, response);
         }
 
         /** The same without waiting; the answer comes on a thread of the client. */

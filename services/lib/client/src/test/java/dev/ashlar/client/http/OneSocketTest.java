@@ -97,6 +97,27 @@ class OneSocketTest {
     }
 
     @Test
+    void differentLengthsAreAnErrorInBothTransports() {
+        answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 5\r\n\r\nwhole";
+
+        assertThatThrownBy(() -> send(Call.get("/"))).hasMessageContaining("different Content-Lengths");
+        try (Transport pooled = new Transport.Pooled(connection().newHttp(), connection())) {
+            assertThatThrownBy(() -> pooled.send(uri(), Call.get("/"), Duration.ofSeconds(30)))
+                    .isInstanceOf(IOException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "Transfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n"})
+    void aResponseThatBreaksOffIsNoHintAtTls(String rest) {
+        answer = "HTTP/1.1 200 OK\r\n" + rest;
+
+        assertThatThrownBy(() -> send(Call.get("/")))
+                .isInstanceOfSatisfying(IOException.class, broken -> assertThat(Failures.reason(broken))
+                        .isEqualTo("the connection ended in the middle of the response"));
+    }
+
+    @Test
     void aServerThatHangsIsLeftInTime() {
         answer = "hang";
 
