@@ -46,8 +46,7 @@ public final class Workload implements AutoCloseable {
      *
      * @param values source of the numbers for values; shared with all other writers of the history
      */
-    public Workload(
-            Stores stores, History history, AtomicLong values, List<String> keys, int clients, long seed) {
+    public Workload(Stores stores, History history, AtomicLong values, List<String> keys, int clients, long seed) {
         this.stores = stores;
         this.client = new KvClient(stores.token());
         this.history = history;

@@ -1,5 +1,6 @@
 package dev.ashlar.acceptance.etcd;
 
+import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -119,7 +120,7 @@ public record HostClient(String host, String token) {
         private boolean ended;
 
         Objects(Socket socket) throws IOException {
-            from = socket.getInputStream();
+            from = new BufferedInputStream(socket.getInputStream());
         }
 
         @Override

@@ -88,7 +88,8 @@ final class EveryCall {
                 .hasSize(ITEMS)
                 .containsOnly(201);
         assertThat(http.get("/v1/kv?prefix=" + prefix).get("items")).hasSize(2 * ITEMS);
-        JsonNode range = http.send("DELETE", "/v1/kv?prefix=" + prefix, "").is(200).json();
+        JsonNode range =
+                http.send("DELETE", "/v1/kv?prefix=" + prefix, "").is(200).json();
         assertThat(range.path("deleted").asInt()).isEqualTo(2 * ITEMS);
     }
 

@@ -95,10 +95,14 @@ class LastReleaseTest {
                     mixed.checkCallsLedBy(leader);
                     awaitWrites(cluster, etcd);
                 });
-                mixed.roll(current, LastReleaseTest::stopSafely, eachVersionLeads);
+                mixed.roll(current, LastReleaseTest::stopSafely, () -> {
+                    eachVersionLeads.run();
+                    mixed.checkFinalizeIsRefusedBy(current);
+                });
                 mixed.roll(old, ServerProcess::kill, eachVersionLeads);
                 mixed.roll(current, ServerProcess::kill, eachVersionLeads);
-                Http coordinator = new Http(cluster.coordinators().getFirst().ports().url(), token);
+                Http coordinator =
+                        new Http(cluster.coordinators().getFirst().ports().url(), token);
                 eventually("finalize", () -> coordinator.post("/v1/finalize", ""));
                 eachVersionLeads.run();
             }

@@ -29,13 +29,13 @@ final class MixedCluster {
 
     private final LocalCluster cluster;
     private final String token;
-    private final Map<String, String> storeVersions = new HashMap<>();
+    private final Map<String, String> versions = new HashMap<>();
     private int checks;
 
     MixedCluster(LocalCluster cluster, String token, Build running) {
         this.cluster = cluster;
         this.token = token;
-        cluster.stores().forEach(store -> storeVersions.put(store.name(), running.version()));
+        cluster.processes().forEach(process -> versions.put(process.name(), running.version()));
         awaitVersions();
     }
 
@@ -59,7 +59,7 @@ final class MixedCluster {
                 process.startFrom(to.programs());
             }
             step.forEach(cluster::awaitReady);
-            storeVersions.put(store.name(), to.version());
+            step.forEach(process -> versions.put(process.name(), to.version()));
             awaitVersions();
             cluster.awaitFullyReplicated();
             if (!coordinators.isEmpty()) {
@@ -68,10 +68,22 @@ final class MixedCluster {
         }
     }
 
+    /** Checks that every coordinator of a version refuses {@code finalize} now. */
+    void checkFinalizeIsRefusedBy(Build build) {
+        for (ServerProcess coordinator : cluster.coordinators()) {
+            if (versions.get(coordinator.name()).equals(build.version())) {
+                Http http = new Http(coordinator.ports().url(), token);
+                eventually("finalize to be refused", () -> assertThat(
+                                http.send("POST", "/v1/finalize", "").is(409).body())
+                        .contains("different versions"));
+            }
+        }
+    }
+
     /** One store of each version that runs. */
     List<ServerProcess> storeOfEachVersion() {
         return List.copyOf(cluster.stores().stream()
-                .collect(toMap(store -> storeVersions.get(store.name()), store -> store, (first, _) -> first))
+                .collect(toMap(store -> versions.get(store.name()), store -> store, (first, _) -> first))
                 .values());
     }
 
@@ -114,7 +126,7 @@ final class MixedCluster {
     }
 
     private String describe(ServerProcess store) {
-        return store.name() + " of " + storeVersions.get(store.name());
+        return store.name() + " of " + versions.get(store.name());
     }
 
     private boolean leadsAll(ServerProcess leader, ServerProcess asked) {
@@ -132,9 +144,11 @@ final class MixedCluster {
     }
 
     private void awaitVersions() {
-        cluster.await("the stores to report " + storeVersions, () -> leadersView()
+        Map<String, String> wanted =
+                cluster.stores().stream().map(ServerProcess::name).collect(toMap(name -> name, versions::get));
+        cluster.await("the stores to report " + wanted, () -> leadersView()
                 .map(view -> view.stores().stream().collect(toMap(StoreInfo::name, StoreInfo::version)))
-                .filter(storeVersions::equals)
+                .filter(wanted::equals)
                 .isPresent());
     }
 

@@ -38,17 +38,19 @@ public final class ClientProgram {
 
             Txn txn = new Txn().ifAbsent(prefix + "b").put(prefix + "b", value).put(prefix + "c", value);
             TxnResult done = client.txn(txn);
-            System.out.println("transaction " + done.succeeded() + " " + done.steps().size() + ", then "
-                    + client.txn(txn).succeeded());
+            System.out.println("transaction " + done.succeeded() + " "
+                    + done.steps().size() + ", then " + client.txn(txn).succeeded());
             System.out.println("keys "
                     + client.scan(Scan.prefix(prefix).pages(2))
                             .map(entry -> entry.key().substring(prefix.length()))
                             .toList());
 
-            try (HeldLock lock = client.lock(prefix + "lock", "me", MINUTE, Duration.ZERO).orElseThrow()) {
+            try (HeldLock lock =
+                    client.lock(prefix + "lock", "me", MINUTE, Duration.ZERO).orElseThrow()) {
                 String holder = client.lockHolder(lock.name()).orElseThrow().owner();
                 boolean second = client.lock(lock.name(), MINUTE, Duration.ZERO).isPresent();
-                Written fenced = client.put(prefix + "a", value, WriteOptions.NONE.holding(lock).ttl(MINUTE));
+                Written fenced = client.put(
+                        prefix + "a", value, WriteOptions.NONE.holding(lock).ttl(MINUTE));
                 System.out.println("lock held by " + holder + ", second holder " + second + ", fenced write "
                         + (fenced.revision() > first.revision()));
             }

@@ -1,0 +1,143 @@
+package dev.ashlar.acceptance.release;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import dev.ashlar.acceptance.backup.AshlarCli;
+import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.etcd.HostClient;
+import dev.ashlar.common.disk.DataDirectory;
+
+import static dev.ashlar.acceptance.release.MixedCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Every {@link Archive} of a release opens or restores completely. The checks are repeated until they pass, because a
+ * leadership may move at any time.
+ *
+ * <p>A data directory gets its original ports: its map names them, and on other ports its stores would first call the
+ * processes that listen there now. If a port is taken, {@code ashlar dev} starts nothing.
+ */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class ReleasedDataTest {
+    private static final int PORT_OFFSET = 5_000;
+    private static final Http STORE = new Http("http://127.0.0.1:" + (8_080 + PORT_OFFSET), "");
+    private static final Http COORDINATOR = new Http("http://127.0.0.1:" + (8_180 + PORT_OFFSET), "");
+    private static final int ETCD_PORT = 2_379 + PORT_OFFSET;
+    private static final HostClient ETCD = new HostClient("127.0.0.1");
+    private static final String KEY = "{\"key\":\"YQ==\"}";
+    private static final Duration START_MAX = Duration.ofMinutes(5);
+
+    private static final Settings WITH_ETCD = (name, environment) -> {
+        if (name.startsWith("store-")) {
+            int http = Integer.parseInt(environment.get("QUARKUS_HTTP_PORT"));
+            environment.put("ASHLAR_ETCD_PORT", Integer.toString(ServerProcess.etcdPort(http)));
+        }
+    };
+
+    @TempDir
+    Path directory;
+
+    static List<String> dataDirectories() throws IOException {
+        return archives().stream().filter(name -> name.startsWith("format")).toList();
+    }
+
+    static List<String> backups() throws IOException {
+        return archives().stream().filter(name -> !name.startsWith("format")).toList();
+    }
+
+    private static List<String> archives() throws IOException {
+        try (Stream<Path> files = Files.list(Archive.folder())) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".zip"))
+                    .map(name -> name.replace(".zip", ""))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
+    void everyEarlierFormatHasAnArchive() throws IOException {
+        for (int format = 1; format < DataDirectory.FORMAT; format++) {
+            assertThat(dataDirectories()).contains("format" + format);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("dataDirectories")
+    void dataDirectoryOpensCompletely(String name) throws Exception {
+        Archive archive = Archive.unpack(name, directory);
+        JsonNode expected = archive.expected();
+        Path output = directory.resolve("output");
+
+        Process cluster =
+                AshlarCli.start(output, "dev", "--port-offset", PORT_OFFSET, "--data", archive.data(), "--etcd");
+        try {
+            await().atMost(START_MAX)
+                    .until(() -> !cluster.isAlive() || Files.readString(output).contains("Ready after"));
+            assertThat(cluster.isAlive()).as(Files.readString(output)).isTrue();
+
+            eventually("the keys", new StoredKeys(STORE, expected)::checkOpened);
+            if (expected.has("keyspaces")) {
+                eventually("the keyspaces", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
+            } else {
+                keyspacesComeWithFinalize(expected);
+            }
+        } finally {
+            cluster.destroy();
+            if (!cluster.waitFor(LocalCluster.WAIT_MAX)) {
+                cluster.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("backups")
+    void backupRestoresCompletely(String name) throws IOException {
+        Archive archive = Archive.unpack(name, directory);
+        JsonNode expected = archive.expected();
+
+        try (LocalCluster cluster = LocalCluster.start("released-" + name, new ClusterSize(1, 1, 1), WITH_ETCD)) {
+            Http store = new Http(cluster.stores().getFirst().ports().url(), "");
+            int etcdPort = cluster.stores().getFirst().etcdPort();
+            eventually("etcd's API", () -> assertThat(
+                            ETCD.call(etcdPort, "kv/range", KEY).has("header"))
+                    .isTrue());
+            AshlarCli.Ran restore = AshlarCli.run(store.url(), "restore", archive.backup(), "--timeout", "2m");
+            assertThat(restore.exit()).as(restore.output()).isZero();
+
+            eventually("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
+            eventually("the keys", new StoredKeys(store, expected)::checkRestored);
+        }
+    }
+
+    private static void keyspacesComeWithFinalize(JsonNode expected) {
+        assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString()).contains("ashlar finalize");
+
+        eventually("finalize", () -> COORDINATOR.post("/v1/finalize", ""));
+
+        eventually("the keyspace default", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
+        eventually("a put", () -> assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString())
+                .contains("revision"));
+        eventually("a new keyspace", () -> assertThat(
+                        AshlarCli.run(STORE.url(), "keyspace", "create", "team").exit())
+                .isZero());
+        eventually("the keys in the new format", new StoredKeys(STORE, expected)::checkOpened);
+    }
+}

@@ -1,0 +1,130 @@
+package dev.ashlar.acceptance.release;
+
+import java.net.URLEncoder;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+/**
+ * Comparison of what the HTTP API returns with what a release stored. It changes no key while all is as stored, so it can be
+ * repeated.
+ */
+record StoredKeys(Http store, JsonNode expected) {
+    /** Checks a cluster that runs on a released data directory. */
+    void checkOpened() {
+        Map<String, JsonNode> found = list();
+        Expect.each("key", found, Expect.by("key", expected.get("items")));
+        checkTimesToLive(found);
+        if (expected.has("history")) {
+            checkHistory();
+            checkResumedWatch();
+        }
+        for (JsonNode lock : expected.has("locks") ? expected.get("locks") : List.of(expected.get("lock"))) {
+            checkHeld(lock);
+        }
+        checkRepeatedWrites();
+    }
+
+    /** Checks a cluster into which a backup was restored: revisions and fencing tokens must not come again. */
+    void checkRestored() {
+        Map<String, JsonNode> found = list();
+        Map<String, JsonNode> wanted = Expect.by("key", expected.get("items"));
+        assertThat(found.keySet()).isEqualTo(wanted.keySet());
+        wanted.forEach((key, item) -> assertThat(found.get(key).path("revision").asLong())
+                .as("revision of %s", key)
+                .isGreaterThan(((ObjectNode) item).remove("revision").asLong()));
+        Expect.each("key", found, wanted);
+        checkTimesToLive(found);
+
+        JsonNode lock = expected.get("lock");
+        JsonNode next = store.post(path(lock), "{\"owner\":\"next\",\"ttl\":\"1h\"}");
+        assertThat(next.path("fencing_token").asLong())
+                .isGreaterThan(lock.get("fencing_token").asLong());
+    }
+
+    private Map<String, JsonNode> list() {
+        String lines = store.send("GET", "/v1/kv", "", "Accept", "application/x-ndjson")
+                .is(200)
+                .body();
+        return Expect.by(
+                "key",
+                lines.lines()
+                        .filter(line -> !line.isBlank())
+                        .map(Http::parse)
+                        .filter(item -> item.has("key"))
+                        .toList());
+    }
+
+    private void checkTimesToLive(Map<String, JsonNode> found) {
+        if (!expected.has("ttl_ms")) {
+            return;
+        }
+        JsonNode wanted = expected.get("ttl_ms");
+        found.forEach((key, item) -> {
+            assertThat(item.has("expires_in_ms")).as("%s has a ttl", key).isEqualTo(wanted.has(key));
+            // The time of a shard may go back to its last log entry, so a little more may be left.
+            assertThat(item.path("expires_in_ms").asLong())
+                    .as("ttl of %s", key)
+                    .isCloseTo(wanted.path(key).asLong(), within(Expect.RUNNING_MS_MAX));
+        });
+    }
+
+    private void checkHistory() {
+        for (Map.Entry<String, JsonNode> key : expected.get("history").properties()) {
+            JsonNode found = store.get("/v1/history?key=" + URLEncoder.encode(key.getKey(), UTF_8));
+            Expect.fields("history of " + key.getKey(), found.path("items"), key.getValue());
+        }
+    }
+
+    private void checkResumedWatch() {
+        JsonNode watch = expected.get("watch");
+        ArrayNode events = Http.JSON.createArrayNode();
+        String path = "/v1/watch?prefix=" + watch.get("prefix").asText();
+        try (Stream<String> stream =
+                store.lines(path, "Last-Event-ID", watch.get("cursor").asText())) {
+            String name = "";
+            Iterator<String> lines = stream.iterator();
+            while (events.size() < watch.get("events").size() && lines.hasNext()) {
+                String line = lines.next();
+                if (line.startsWith("event: ")) {
+                    name = line.substring("event: ".length());
+                } else if (line.startsWith("data: ") && List.of("put", "delete").contains(name)) {
+                    events.add(((ObjectNode) Http.parse(line.substring("data: ".length()))).put("event", name));
+                }
+            }
+        }
+        Expect.fields("events of the resumed watch", events, watch.get("events"));
+    }
+
+    private void checkHeld(JsonNode lock) {
+        ObjectNode holder = lock.deepCopy();
+        Expect.fields("lock " + lock.get("name"), store.get(path(lock)), holder.retain("owner", "fencing_token"));
+        store.send("POST", path(lock), "{\"owner\":\"thief\",\"ttl\":\"1s\"}").is(409);
+    }
+
+    /** A write with a known {@code Idempotency-Key} gets its first response, and is not applied again. */
+    private void checkRepeatedWrites() {
+        String key = expected.path("idempotency_key").asText("released-2");
+        JsonNode put = store.send("PUT", "/v1/kv/once", "paid", "Content-Type", "text/plain", "Idempotency-Key", key)
+                .json();
+        Expect.fields("revision of a repeated put", put.path("revision"), expected.at("/once/revision"));
+        for (JsonNode repeat : expected.path("repeats")) {
+            String txnKey = repeat.get("idempotency_key").asText();
+            JsonNode response = store.post("/v1/txn", repeat.get("txn").toString(), "Idempotency-Key", txnKey);
+            Expect.fields("repeated transaction " + txnKey, response, repeat.get("answer"));
+        }
+    }
+
+    private static String path(JsonNode lock) {
+        return "/v1/locks/" + URLEncoder.encode(lock.get("name").asText(), UTF_8);
+    }
+}
