@@ -19,6 +19,7 @@ import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -31,7 +32,6 @@ import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.SnapshotRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
@@ -39,7 +39,7 @@ import dev.ashlar.store.replica.Replica;
 
 /**
  * What etcd's API of this store needs for one keyspace. Changes and reads go to the leader. Watches read the local replica;
- * a store without one asks for the revision now and then, and for the changes.
+ * while there is none, or it is catching up, the store asks for the revision now and then, and for the changes.
  */
 final class EtcdBackend implements Backend {
     /** Name of the backend for {@linkplain #isGuest guests}. It asks the keyspace {@code default} whether there is a leader. */
@@ -60,13 +60,14 @@ final class EtcdBackend implements Backend {
     private final Load load;
     private final LeaderCalls leader;
     private final LocalKeyspaces local;
+    private final ChangeFeed feed;
+    private final ChangePages pages;
     private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
     /** Newest revision that the leader has told. */
     private final AtomicLong toldRevision = new AtomicLong();
 
-    private volatile long toldNanos = System.nanoTime();
     private volatile boolean gone;
     /** Size and quota as the leader has reported them, for a store without a replica. */
     private volatile KeyspaceState reported = KeyspaceState.getDefaultInstance();
@@ -77,6 +78,7 @@ final class EtcdBackend implements Backend {
             Load load,
             LeaderCalls leader,
             LocalKeyspaces local,
+            ChangeFeed feed,
             Snapshots snapshots,
             ThisStore store,
             Permissions permissions) {
@@ -85,6 +87,8 @@ final class EtcdBackend implements Backend {
         this.load = load;
         this.leader = leader;
         this.local = local;
+        this.feed = feed;
+        this.pages = new ChangePages(load, query -> feed.read(number, query));
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
@@ -172,7 +176,6 @@ final class EtcdBackend implements Backend {
 
     /** Takes the revision that the leader has told, in place of a replica; empty when the keyspace was deleted. */
     void told(Optional<Long> revision) {
-        toldNanos = System.nanoTime();
         gone = revision.isEmpty();
         revision.ifPresent(newest -> toldRevision.accumulateAndGet(newest, Math::max));
     }
@@ -180,20 +183,19 @@ final class EtcdBackend implements Backend {
     // ---- The local replica
 
     private Optional<Seen> seen() {
-        return local.replica().flatMap(replica -> replica.kv().keyspaces().get(number));
+        return local.seen(number);
     }
 
     @Override
     public long revision() {
-        return local.replica().isPresent() ? seen().map(Seen::revision).orElse(0L) : toldRevision.get();
+        long applied = seen().map(Seen::revision).orElse(0L);
+        return local.isSettled() ? applied : Math.max(applied, toldRevision.get());
     }
 
     @Override
     public Optional<EtcdError> problem() {
         Optional<Replica> replica = local.replica();
-        boolean fresh = replica.map(LocalKeyspaces::isFresh)
-                .orElseGet(() -> System.nanoTime() - toldNanos < LocalKeyspaces.STALE_MS * 1_000_000);
-        if (!fresh) {
+        if (!local.hearsLeader()) {
             return Optional.of(EtcdError.NO_LEADER);
         }
         boolean deleted =
@@ -203,11 +205,25 @@ final class EtcdBackend implements Backend {
 
     @Override
     public Future<Long> caughtUp() {
-        return position()
-                .compose(told -> local.replica().isPresent()
-                        ? local.applied(told.getRaftAppliedIndex())
-                        : Future.succeededFuture())
-                .map(there -> revision());
+        return position().compose(this::applied).map(there -> revision());
+    }
+
+    @Override
+    public Future<Long> readyToWatch() {
+        return position().compose(told -> {
+            long newest = told.getHeader().getRevision();
+            if (local.isSettled() || seen().isPresent()) {
+                return applied(told).map(there -> Math.max(newest, revision()));
+            }
+            // Until a replica knows the keyspace, nothing here can check the rights of etcd's users.
+            Future<Void> served = permissions.areNeeded() ? Future.succeededFuture() : feed.checkServed(number, newest);
+            return served.recover(refused -> local.replica().isPresent() ? applied(told) : Future.failedFuture(refused))
+                    .map(newest);
+        });
+    }
+
+    private Future<Void> applied(StatusResponse position) {
+        return local.replica().isPresent() ? local.applied(position.getRaftAppliedIndex()) : Future.succeededFuture();
     }
 
     @Override
@@ -216,8 +232,8 @@ final class EtcdBackend implements Backend {
     }
 
     @Override
-    public Future<Changes> changes(long from, boolean before) {
-        return local.replica().isPresent() ? local.changes(number, from, before) : leader.changes(number, from, before);
+    public ChangePages changes() {
+        return pages;
     }
 
     @Override

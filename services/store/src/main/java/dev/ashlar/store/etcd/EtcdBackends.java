@@ -39,6 +39,7 @@ class EtcdBackends implements Backends {
     private final Vertx vertx;
     private final LeaderCalls leader;
     private final LocalKeyspaces local;
+    private final ChangeFeed feed;
     private final Snapshots snapshots;
     private final ThisStore store;
     private final Permissions permissions;
@@ -54,6 +55,7 @@ class EtcdBackends implements Backends {
             Vertx vertx,
             LeaderCalls leader,
             LocalKeyspaces local,
+            ChangeFeed feed,
             Snapshots snapshots,
             ThisStore store,
             Permissions permissions,
@@ -63,6 +65,7 @@ class EtcdBackends implements Backends {
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;
+        this.feed = feed;
         this.snapshots = snapshots;
         this.store = store;
         this.permissions = permissions;
@@ -79,13 +82,18 @@ class EtcdBackends implements Backends {
                 backends.keySet().removeIf(number -> keyspaces.get(number).isEmpty());
                 backends.forEach((number, backend) -> keyspaces.entry(number).ifPresent(entry -> backend.load()
                         .limit(Load.requestsPerS(entry))));
-            } else if (!told.isEmpty() || !backends.isEmpty()) {
+            }
+            if (local.isSettled() || (told.isEmpty() && backends.isEmpty())) {
+                local.silence().heard();
+            } else {
+                local.silence().asked(System.nanoTime());
                 leader.report().onSuccess(this::tell);
             }
         });
     }
 
     private void tell(KeyspaceReport report) {
+        local.silence().heard();
         store.sawTerm(report.getRaftTerm());
         Map<Integer, KeyspaceState> byNumber = new HashMap<>();
         report.getKeyspacesList().forEach(keyspace -> byNumber.put(keyspace.getNumber(), keyspace));
@@ -137,7 +145,7 @@ class EtcdBackends implements Backends {
     }
 
     private EtcdBackend backend(int number, String name, Load share) {
-        return new EtcdBackend(number, name, share, leader, local, snapshots, store, permissions);
+        return new EtcdBackend(number, name, share, leader, local, feed, snapshots, store, permissions);
     }
 
     /** The number of a keyspace. */

@@ -28,9 +28,6 @@ import dev.ashlar.etcd.proto.ForwardedCall;
 import dev.ashlar.etcd.proto.ForwardedCalls;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.proto.ResponseHeader;
-import dev.ashlar.etcd.proto.WatchCreateRequest;
-import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
@@ -80,16 +77,14 @@ class EtcdRoute {
 
     private final Bodies bodies;
     private final LeaderWork work;
-    private final LocalKeyspaces local;
-    private final Permissions permissions;
+    private final ChangeFeed feed;
     private final Leaders leaders;
 
     @Inject
-    EtcdRoute(Bodies bodies, LeaderWork work, LocalKeyspaces local, Permissions permissions, Leaders leaders) {
+    EtcdRoute(Bodies bodies, LeaderWork work, ChangeFeed feed, Leaders leaders) {
         this.bodies = bodies;
         this.work = work;
-        this.local = local;
-        this.permissions = permissions;
+        this.feed = feed;
         this.leaders = leaders;
     }
 
@@ -149,31 +144,6 @@ class EtcdRoute {
         return number == null || !number.matches("\\d{1,9}") ? Keyspaces.DEFAULT : Integer.parseInt(number);
     }
 
-    /** The request and the answer are those of a watch: from where on, and the events with the last revision. */
-    private Future<byte[]> changes(int number, byte[] body) {
-        boolean anybody = permissions.areNeeded()
-                || local.replica()
-                        .flatMap(replica -> replica.kv().keyspaces().get(number))
-                        .filter(keyspace -> keyspace.auth().getEnabled())
-                        .isEmpty();
-        if (!anybody) {
-            // Only a replica of its own tells a store what users may see.
-            return Future.failedFuture(EtcdError.NO_REPLICA.exception());
-        }
-        try {
-            WatchCreateRequest request = WatchCreateRequest.parseFrom(body);
-            return local.changes(number, request.getStartRevision(), request.getPrevKv())
-                    .map(changes -> WatchResponse.newBuilder()
-                            .setHeader(ResponseHeader.newBuilder().setRevision(changes.to()))
-                            .setCompactRevision(changes.compacted())
-                            .addAllEvents(changes.events())
-                            .build()
-                            .toByteArray());
-        } catch (InvalidProtocolBufferException broken) {
-            return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
-        }
-    }
-
     /**
      * Answers when all calls have an answer. They are short, and changes are in the same entries of the log. A read that
      * is turned away gets {@code NO_LEADER}, on which every release sends it again.
@@ -219,7 +189,7 @@ class EtcdRoute {
 
     private Future<byte[]> answer(String name, int number, byte[] body, Asker asker) {
         if (name.equals(CHANGES)) {
-            return changes(number, body);
+            return feed.serve(number, body);
         }
         Optional<Method> method = Optional.ofNullable(METHODS.get(name));
         Optional<Replica> leading = work.leading();

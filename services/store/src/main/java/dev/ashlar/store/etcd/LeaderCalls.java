@@ -11,6 +11,7 @@ import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceReport;
@@ -18,9 +19,6 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.proto.WatchCreateRequest;
-import dev.ashlar.etcd.proto.WatchResponse;
-import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.Failure;
@@ -81,18 +79,9 @@ class LeaderCalls {
                 .map(bytes -> read(() -> StatusResponse.parseFrom(bytes)));
     }
 
-    /** Changes for the watches of this store, which has no replica. */
-    Future<Changes> changes(int keyspace, long from, boolean before) {
-        WatchCreateRequest request = WatchCreateRequest.newBuilder()
-                .setStartRevision(from)
-                .setPrevKv(before)
-                .build();
-        return send(new EtcdProtocol.Request(EtcdRoute.CHANGES, keyspace, request, thisStore(), Optional::empty))
-                .map(bytes -> {
-                    WatchResponse answer = read(() -> WatchResponse.parseFrom(bytes));
-                    return new Changes(
-                            answer.getEventsList(), answer.getHeader().getRevision(), answer.getCompactRevision());
-                });
+    /** The encoded page of changes for the watches of this store; see {@link ChangeFeed}. */
+    Future<byte[]> changes(int keyspace, ChangesRequest request) {
+        return send(new EtcdProtocol.Request(EtcdRoute.CHANGES, keyspace, request, thisStore(), Optional::empty));
     }
 
     private Asker thisStore() {

@@ -1,7 +1,6 @@
 package dev.ashlar.store.etcd;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.etcd.state.ChangeQuery;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
@@ -27,9 +27,8 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 class LocalKeyspaces {
-    private static final long CHANGES_BYTES = 1 << 20;
-    /** Silence of the leader after which watches should be served by another store. */
-    static final long STALE_MS = 5_000;
+    /** Staleness of the replica from which the leader is asked for changes. */
+    private static final long STALE_MS = 2_000;
 
     private static final long CATCH_UP_MS = 5_000;
     /** In place of the revision of a keyspace that was deleted. */
@@ -41,8 +40,7 @@ class LocalKeyspaces {
     /** Who waits for an entry of the log. */
     private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
-    /** Reads of changes that are under way, by their event loop and arguments. */
-    private final Map<List<Object>, Future<Changes>> reading = new ConcurrentHashMap<>();
+    private final LeaderSilence silence = new LeaderSilence();
 
     private volatile Replica heard;
 
@@ -78,9 +76,25 @@ class LocalKeyspaces {
         return Optional.of(replica);
     }
 
-    /** Whether the replica has heard from the leader lately. */
-    static boolean isFresh(Replica replica) {
-        return replica.group().stalenessMs() < STALE_MS;
+    /** A keyspace in the replica; empty without a replica, and when that does not know the keyspace. */
+    Optional<Seen> seen(int number) {
+        return replica().flatMap(replica -> replica.kv().keyspaces().get(number));
+    }
+
+    /** Whether there is a replica that has lately had everything the leader had. */
+    boolean isSettled() {
+        return replica()
+                .filter(replica -> replica.group().stalenessMs() < STALE_MS)
+                .isPresent();
+    }
+
+    /** Kept by whoever asks the leader while the replica is not settled. */
+    LeaderSilence silence() {
+        return silence;
+    }
+
+    boolean hearsLeader() {
+        return !silence.isTooLong() || isSettled();
     }
 
     private void written(Replica replica) {
@@ -136,26 +150,15 @@ class LocalKeyspaces {
         return listeners.keySet();
     }
 
-    /** Reads changes; fails without a replica. The streams of an event loop that have come equally far share one read. */
-    Future<Changes> changes(int number, long from, boolean before) {
-        List<Object> wanted = List.of(vertx.getOrCreateContext(), number, from, before);
-        Future<Changes> shared = reading.get(wanted);
-        if (shared != null) {
-            return shared;
-        }
-        Future<Changes> read = read(number, from, before);
-        reading.put(wanted, read);
-        return read.onComplete(done -> reading.remove(wanted));
-    }
-
-    private Future<Changes> read(int number, long from, boolean before) {
+    /** Reads a page of changes. Fails with {@link EtcdError#NO_LEADER} when the replica has gone. */
+    Future<Changes> changes(int number, ChangeQuery query) {
         return vertx.executeBlocking(
                 () -> {
                     try {
                         return replica()
                                 .orElseThrow(EtcdError.NO_LEADER::exception)
                                 .kv()
-                                .readKeyspace(number, keyspace -> keyspace.changes(from, before, CHANGES_BYTES));
+                                .readKeyspace(number, keyspace -> keyspace.changes(query));
                     } catch (IOException closed) {
                         throw EtcdError.NO_LEADER.exception();
                     }

@@ -29,6 +29,7 @@ import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.ChangeQuery;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
@@ -198,7 +199,7 @@ class JoinedKeysTest {
         kv.one(KvFixture.put("meanwhile", "2"));
 
         List<Event> events = kv.shard.readKeyspace(
-                Keyspaces.DEFAULT, keyspace -> keyspace.changes(1, false, BYTES).events());
+                Keyspaces.DEFAULT, keyspace -> keyspace.changes(from(1)).events());
 
         assertThat(events)
                 .extracting(event -> event.getKv().getKey().toStringUtf8())
@@ -246,9 +247,8 @@ class JoinedKeysTest {
                 List.of()));
 
         assertThat(etcdRevision()).isEqualTo(before + 1);
-        List<Event> events =
-                kv.shard.readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(before + 1, false, BYTES)
-                        .events());
+        List<Event> events = kv.shard.readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(from(before + 1))
+                .events());
         assertThat(events)
                 .extracting(event -> event.getKv().getKey().toStringUtf8() + "="
                         + event.getKv().getValue().toStringUtf8())
@@ -335,5 +335,9 @@ class JoinedKeysTest {
             etcd(command().setCompaction(CompactionRequest.newBuilder().setRevision(etcdRevision())));
             etcd(command().setCleaning(dev.ashlar.etcd.proto.Cleaning.getDefaultInstance()));
         }
+    }
+
+    private static ChangeQuery from(long revision) {
+        return new ChangeQuery(revision, 0, false, (int) BYTES, false);
     }
 }

@@ -8,13 +8,13 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.Rights;
+import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
@@ -53,7 +53,7 @@ public interface Backend {
     /** The stores, each with a URL that takes the caller's route and selects its keyspace. It has no header. */
     Future<MemberListResponse> members(Caller caller);
 
-    /** Why this store cannot serve watches now; empty when it can. */
+    /** Why watches get no changes now: this store has not heard a leader for some seconds, or the keyspace was deleted. */
     Optional<EtcdError> problem();
 
     /** Revision that this store has applied. */
@@ -65,12 +65,13 @@ public interface Backend {
     /** The revision that this store has applied, once it is not lower than {@link #current()}. */
     Future<Long> caughtUp();
 
-    /**
-     * Reads changes that this store has applied: some of them, at least those of one revision.
-     *
-     * @param before whether each event has the key as it was before
-     */
-    Future<Changes> changes(long from, boolean before);
+    /** As {@link #caughtUp}, but a new replica need not be complete while {@link #changes} can come from the leader. */
+    default Future<Long> readyToWatch() {
+        return caughtUp();
+    }
+
+    /** The changes of the keyspace, at least up to {@link #revision()}. */
+    ChangePages changes();
 
     /** Has a task run after each change, on any thread; it must return at once. Returns what ends that. */
     Runnable listen(Runnable task);

@@ -10,6 +10,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -54,6 +56,11 @@ final class Http2Connection extends ByteToMessageDecoder {
     /** Time in which a client may cancel {@link #STREAMS_MAX} streams. */
     private static final long RESETS_NANOS = 30_000_000_000L;
 
+    /** In place of a content length. */
+    private static final long UNDECLARED = -1;
+
+    private static final long INVALID = -2;
+
     private final Executor inContext;
     private final Function<String, Origin> origins;
     private final Budget budget;
@@ -62,11 +69,17 @@ final class Http2Connection extends ByteToMessageDecoder {
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
     private final Listener listener = new Listener();
     private final IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
+    /** For each request with a {@code content-length}, the bytes of its body that are still to come. */
+    private final IntObjectMap<Long> missingBytes = new IntObjectHashMap<>();
+
     private ChannelHandlerContext context;
     private FrameWriter frames;
     private Outbox outbox;
 
     private int lastStream;
+    /** The last stream in the first GOAWAY. A second one must not name a higher stream (RFC 9113, section 6.8). */
+    private int lastPromised = Integer.MAX_VALUE;
+
     private int streamWindow = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     /** Received bytes for which the client has no new credit yet. */
     private int received;
@@ -187,12 +200,18 @@ final class Http2Connection extends ByteToMessageDecoder {
     void drain() {
         if (!isDraining) {
             isDraining = true;
-            frames.goAway(lastStream, NO_ERROR);
+            goAway(NO_ERROR);
             closeWhenDrained();
         }
     }
 
+    private void goAway(Http2Error error) {
+        lastPromised = Math.min(lastPromised, lastStream);
+        frames.goAway(lastPromised, error);
+    }
+
     void closed(int id) {
+        missingBytes.remove(id);
         streams.remove(id);
         closeWhenDrained();
     }
@@ -212,7 +231,7 @@ final class Http2Connection extends ByteToMessageDecoder {
     private void fail(Http2Error error) {
         if (!isBroken) {
             isBroken = true;
-            frames.goAway(lastStream, error);
+            goAway(error);
             frames.flush();
             var unused = context.close();
         }
@@ -262,21 +281,56 @@ final class Http2Connection extends ByteToMessageDecoder {
         }
 
         private void open(int id, Http2Headers headers, boolean last) {
+            long length = contentLength(headers);
             if (isDraining || streams.size() >= STREAMS_MAX) {
                 lastStream = id;
                 frames.reset(id, REFUSED_STREAM);
-            } else if (headers.method() == null || headers.path() == null) {
+            } else if (isIncomplete(headers) || length == INVALID || (last && length > 0)) {
                 refuse(id, PROTOCOL_ERROR);
             } else {
                 lastStream = id;
                 Http2Stream stream =
                         new Http2Stream(Http2Connection.this, id, headers, originOf(headers), streamWindow);
                 streams.put(id, stream);
+                if (length != UNDECLARED) {
+                    missingBytes.put(id, Long.valueOf(length));
+                }
                 if (last) {
                     stream.receive(Unpooled.EMPTY_BUFFER, 0, true);
                 }
                 handler.accept(stream);
             }
+        }
+
+        /** RFC 9113, section 8.3.1. */
+        private static boolean isIncomplete(Http2Headers headers) {
+            return headers.method() == null
+                    || headers.scheme() == null
+                    || headers.path() == null
+                    || headers.path().isEmpty();
+        }
+
+        private static long contentLength(Http2Headers headers) {
+            if (!headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
+                return UNDECLARED;
+            }
+            try {
+                return HttpUtil.normalizeAndGetContentLength(
+                        headers.getAll(HttpHeaderNames.CONTENT_LENGTH), false, true);
+            } catch (IllegalArgumentException invalid) {
+                return INVALID;
+            }
+        }
+
+        /** Counts a part of a body. Returns false when the body does not have its declared length (RFC 9113, section 8.1.1). */
+        private boolean hasDeclaredLength(int id, int bytes, boolean last) {
+            Long before = missingBytes.get(id);
+            if (before == null) {
+                return true;
+            }
+            long missing = before - bytes;
+            missingBytes.put(id, Long.valueOf(missing));
+            return last ? missing == 0 : missing >= 0;
         }
 
         private Origin originOf(Http2Headers headers) {
@@ -308,6 +362,8 @@ final class Http2Connection extends ByteToMessageDecoder {
         private void receive(int id, Http2Stream stream, ByteBuf data, int length, boolean last) {
             if (stream.hasWholeRequest()) {
                 refuse(id, Http2Error.STREAM_CLOSED);
+            } else if (!hasDeclaredLength(id, data.readableBytes(), last)) {
+                refuse(id, PROTOCOL_ERROR);
             } else {
                 stream.receive(data, length, last);
             }

@@ -3,6 +3,7 @@ package dev.ashlar.etcd.server;
 import java.util.Optional;
 
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.watch.EventPart;
 
 /**
  * Encoded answers that a client reads one after the other, by gRPC or as lines of JSON. Does nothing once the client has
@@ -13,6 +14,9 @@ interface AnswerStream {
     AnswerStream NONE = new AnswerStream() {
         @Override
         public void send(byte[] answer) {}
+
+        @Override
+        public void send(EventPart part) {}
 
         @Override
         public boolean isFull() {
@@ -27,6 +31,14 @@ interface AnswerStream {
     };
 
     void send(byte[] answer);
+
+    /** Sends events of a watch. */
+    void send(EventPart part);
+
+    /** Whether {@link #send(EventPart)} copies even a large batch. */
+    default boolean copiesEvents() {
+        return true;
+    }
 
     /** Whether the client has too much to read already. */
     boolean isFull();

@@ -14,6 +14,7 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.watch.EventPart;
 
 /**
  * One call of etcd's API, by gRPC or JSON, from its headers to its end. The rules for all calls are here:
@@ -225,6 +226,16 @@ public final class Call {
         @Override
         public void send(byte[] response) {
             codec.send(response);
+        }
+
+        @Override
+        public void send(EventPart part) {
+            codec.send(part);
+        }
+
+        @Override
+        public boolean copiesEvents() {
+            return !isGrpc();
         }
 
         @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.watch.EventPart;
 
 /** The protocol of one {@link Call}: gRPC or JSON. It translates, and has no rules of its own. Belongs to one event loop. */
 interface Codec {
@@ -39,6 +40,9 @@ interface Codec {
 
     /** Sends one response of a stream. */
     void send(byte[] response);
+
+    /** Sends events of a watch. */
+    void send(EventPart part);
 
     /** Ends the call; with an error if there is one. */
     void end(Optional<EtcdException> error);

@@ -13,12 +13,14 @@ import com.google.protobuf.Message;
 
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.feed.EventBatch;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.HeaderBlock;
 import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.Inbox;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.watch.EventPart;
 
 /** One call by gRPC, as its document PROTOCOL-HTTP2 specifies it. Requests may be compressed; responses never are. */
 final class GrpcCodec implements Codec {
@@ -193,6 +195,27 @@ final class GrpcCodec implements Codec {
                 .putInt(response.length)
                 .put(response)
                 .array());
+    }
+
+    @Override
+    public void send(EventPart part) {
+        begin();
+        EventBatch events = part.events();
+        byte[] copied = events.isWorthSharing() ? new byte[0] : events.encoded();
+        if (part.isFirst()) {
+            byte[] head = part.head().toByteArray();
+            stream.write(ByteBuffer.allocate(PREFIX_BYTES + head.length + copied.length)
+                    .put((byte) 0)
+                    .putInt(head.length + part.totalBytes())
+                    .put(head)
+                    .put(copied)
+                    .array());
+        } else {
+            stream.write(copied);
+        }
+        if (events.isWorthSharing()) {
+            stream.writeShared(events.encoded(), events.retain());
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -10,9 +11,11 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.feed.EventBatch;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.watch.EventPart;
 
 /** One call by etcd's JSON gateway. The responses of a stream are one JSON object a line. */
 final class JsonCodec implements Codec {
@@ -27,6 +30,7 @@ final class JsonCodec implements Codec {
     private final Predicate<Exchange> origins;
     private boolean isRead;
     private boolean hasBegun;
+    private boolean isInLine;
 
     /** @param origins whether a request is not that of a foreign web page */
     JsonCodec(Vertx vertx, Exchange exchange, Method method, Predicate<Exchange> origins) {
@@ -98,6 +102,33 @@ final class JsonCodec implements Codec {
         line("result", Json.write(response, method.answer()));
     }
 
+    /** One write for each part, since some clients take a chunk of HTTP/1.1 for a whole line. */
+    @Override
+    public void send(EventPart part) {
+        String before = ",";
+        if (part.isFirst()) {
+            String head = Json.write(part.head().toByteArray(), method.answer());
+            before = "{\"result\":" + head.substring(0, head.length() - 1) + ",\"events\":[";
+        }
+        byte[] first = before.getBytes(StandardCharsets.UTF_8);
+        byte[] events = part.events().encoded(JsonCodec.class, () -> elements(part.events()));
+        byte[] last = (part.isLast() ? "]}}\n" : "").getBytes(StandardCharsets.UTF_8);
+        begin();
+        isInLine = !part.isLast();
+        exchange.write(ByteBuffer.allocate(first.length + events.length + last.length)
+                .put(first)
+                .put(events)
+                .put(last)
+                .array());
+    }
+
+    /** The events as the elements of an array, without its brackets. */
+    private byte[] elements(EventBatch events) {
+        String response = Json.write(events.encoded(), method.answer());
+        return response.substring(response.indexOf('[') + 1, response.lastIndexOf(']'))
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
     private void begin() {
         if (!hasBegun) {
             hasBegun = true;
@@ -117,6 +148,9 @@ final class JsonCodec implements Codec {
             return;
         }
         begin();
+        if (isInLine) {
+            exchange.write(new byte[] {'\n'});
+        }
         error.ifPresent(problem -> line("error", Refusals.problem(problem)));
         exchange.end();
     }

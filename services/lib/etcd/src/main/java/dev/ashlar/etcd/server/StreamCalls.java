@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Checks;
@@ -16,6 +17,7 @@ import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.etcd.watch.WatchStream;
 
 /** Answers to all calls that have a stream of answers, for gRPC and JSON. Belongs to one event loop. */
@@ -35,6 +37,9 @@ final class StreamCalls {
         /** Has a task run each time {@link #isReady} has turned true. */
         default void whenReady(Runnable task) {}
     }
+
+    /** A request stays in memory while its stream runs, and so do the requests that are made from it. */
+    private static final int REQUEST_COPIES = 3;
 
     private final Vertx vertx;
     private final Backend backend;
@@ -90,8 +95,12 @@ final class StreamCalls {
             backend.permit(caller, request);
             Checks.check(request);
             Runnable end = backend.load().stream();
-            return answering
-                    .to(request, new SubCalls(vertx, backend, caller, request))
+            return Future.succeededFuture()
+                    .map(admitted -> backend.load()
+                            .take(Resource.SESSION_BYTES, REQUEST_COPIES * (long) request.getSerializedSize()))
+                    .compose(memory -> Future.succeededFuture(new SubCalls(vertx, backend, caller, request))
+                            .compose(calls -> answering.to(request, calls))
+                            .onComplete(done -> memory.close()))
                     .onComplete(done -> end.run());
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
@@ -105,6 +114,16 @@ final class StreamCalls {
             @Override
             public void send(WatchResponse answer) {
                 answers.send(answer.toByteArray());
+            }
+
+            @Override
+            public void send(EventPart part) {
+                answers.send(part);
+            }
+
+            @Override
+            public boolean copiesEvents() {
+                return answers.copiesEvents();
             }
 
             @Override
@@ -125,6 +144,21 @@ final class StreamCalls {
         answers.whenRead(stream::proceed);
         caller.gone().onComplete(left -> streams.close(stream));
         // As in etcd, the watches go on after the last request.
-        return request -> stream.receive((WatchRequest) request);
+        return new Requests() {
+            @Override
+            public void receive(Message request) {
+                stream.receive((WatchRequest) request);
+            }
+
+            @Override
+            public boolean isReady() {
+                return stream.isReady();
+            }
+
+            @Override
+            public void whenReady(Runnable task) {
+                stream.whenReady(task);
+            }
+        };
     }
 }

@@ -8,6 +8,7 @@ import io.vertx.core.Context;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.watch.WatchStream;
 
@@ -41,8 +42,9 @@ final class Streams {
 
     /** Opens a stream. Throws an {@link dev.ashlar.etcd.state.EtcdException} when there are too many. */
     WatchStream open(Caller caller, Context context, WatchStream.Out out) {
-        Runnable end = backend.load(caller).stream();
-        WatchStream stream = new WatchStream(backend, context, out);
+        Load load = backend.load(caller);
+        Runnable end = load.stream();
+        WatchStream stream = new WatchStream(backend, load, context, out);
         open.put(stream, end);
         return stream;
     }

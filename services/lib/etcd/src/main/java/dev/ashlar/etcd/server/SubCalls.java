@@ -19,11 +19,12 @@ import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.etcd.watch.WatchStream;
 
 /** Requests and watches of which one call of a client consists. Belongs to one event loop. */
 final class SubCalls {
-    /** How often a watch looks whether this store still hears of changes. */
+    /** How often a watch looks whether the client may still make its call. */
     private static final long CHECK_MS = 1_000;
 
     private final Vertx vertx;
@@ -89,15 +90,21 @@ final class SubCalls {
         if (caller.gone().isComplete()) {
             return Future.failedFuture(EtcdError.TIMEOUT.exception());
         }
-        WatchStream watch = new WatchStream(backend, vertx.getOrCreateContext(), new WatchStream.Out() {
+        WatchStream watch = new WatchStream(backend, backend.load(), vertx.getOrCreateContext(), new WatchStream.Out() {
             @Override
             public void send(WatchResponse answer) {
                 if (answer.getCanceled() && !isPermitted()) {
                     ended.tryFail(EtcdError.PERMISSION_DENIED.exception());
                 } else if (answer.getCreated() && answer.getCanceled()) {
                     ended.tryFail(EtcdError.TOO_MANY_REQUESTS.exception());
-                } else if (answer.getCanceled()
-                        || answer.getEventsList().stream().anyMatch(isLast)) {
+                } else if (answer.getCanceled()) {
+                    ended.tryComplete();
+                }
+            }
+
+            @Override
+            public void send(EventPart part) {
+                if (part.events().events().stream().anyMatch(isLast)) {
                     ended.tryComplete();
                 }
             }

@@ -1,6 +1,7 @@
 package dev.ashlar.etcd.state;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +13,11 @@ import dev.ashlar.etcd.proto.KeyspaceCounters;
 
 /** Reader of a keyspace's changes for watches. Belongs to the thread that may use the table. */
 final class ChangeReader {
-    /** Size of the changes of one revision from which on the previous values are left out. */
-    private static final long CHANGES_BYTES_MAX = 64 << 20;
+    /** The key of a change ends with its revision and its number. */
+    private static final int PLACE_BYTES = Long.BYTES + Integer.BYTES;
+
+    /** A change with its place. The first change after a page is not parsed, and is null. */
+    private record Row(long revision, int number, KeyChange change) {}
 
     private final Table table;
     private final Rows rows;
@@ -27,41 +31,53 @@ final class ChangeReader {
         this.counters = counters;
     }
 
-    /** See {@link Keyspace#changes}. */
-    Changes read(long from, boolean before, long bytesMax) throws IOException {
-        List<KeyChange> found = new ArrayList<>();
-        long[] bytes = new long[1];
-        boolean[] full = new boolean[1];
-        table.scan(rows.change(from, 0), rows.end(Rows.CHANGE), (row, value) -> {
-            KeyChange change = KeyChange.parseFrom(value);
-            full[0] = bytes[0] >= bytesMax && revisionOf(found.getLast()) != revisionOf(change);
-            if (!full[0]) {
-                found.add(change);
-                bytes[0] += value.length;
+    Changes read(ChangeQuery query) throws IOException {
+        List<Row> found = scan(query);
+        List<Event> events = new ArrayList<>();
+        long bytes = 0;
+        for (Row row : found) {
+            if (row.change() == null) {
+                break;
             }
-            return !full[0];
-        });
-        List<Event> events = new ArrayList<>(found.size());
-        long size = 0;
-        for (KeyChange change : found) {
-            if (size >= bytesMax && revisionOf(change) != last(events)) {
-                return new Changes(events, last(events), counters.getCompacted());
+            Event event = event(row.change(), query.prevKv());
+            bytes += Changes.bytes(event);
+            if (bytes > query.bytesMax() && (query.isStrict() || !events.isEmpty())) {
+                break;
             }
-            Event.Builder event = Event.newBuilder()
-                    .setType(change.getDeleted() ? Event.EventType.DELETE : Event.EventType.PUT)
-                    .setKv(change.getKv());
-            if (before && size < CHANGES_BYTES_MAX) {
-                before(change).ifPresent(event::setPrevKv);
-            }
-            events.add(event.build());
-            size += events.getLast().getSerializedSize();
+            events.add(event);
         }
-        return new Changes(
-                events, full[0] ? revisionOf(found.getLast()) : counters.getRevision(), counters.getCompacted());
+        long compacted = counters.getCompacted();
+        if (events.size() == found.size()) {
+            return new Changes(events, counters.getRevision(), 0, compacted);
+        }
+        Row next = found.get(events.size());
+        return Changes.before(next.revision(), next.number(), events, query, compacted);
     }
 
-    private static long last(List<Event> events) {
-        return events.getLast().getKv().getModRevision();
+    /** The changes that may fit into the page, and the first one after them. The rest of a revision is a page of its own. */
+    private List<Row> scan(ChangeQuery query) throws IOException {
+        List<Row> found = new ArrayList<>();
+        long[] bytes = new long[1];
+        table.scan(rows.change(query.revision(), query.change()), rows.end(Rows.CHANGE), (key, value) -> {
+            ByteBuffer place = ByteBuffer.wrap(key, key.length - PLACE_BYTES, PLACE_BYTES);
+            long revision = place.getLong();
+            bytes[0] += value.length + Changes.EVENT_OVERHEAD_BYTES;
+            boolean fits = (found.isEmpty() || bytes[0] <= query.bytesMax())
+                    && (query.change() == 0 || revision == query.revision());
+            found.add(new Row(revision, place.getInt(), fits ? KeyChange.parseFrom(value) : null));
+            return fits;
+        });
+        return found;
+    }
+
+    private Event event(KeyChange change, boolean prevKv) throws IOException {
+        Event.Builder event = Event.newBuilder()
+                .setType(change.getDeleted() ? Event.EventType.DELETE : Event.EventType.PUT)
+                .setKv(change.getKv());
+        if (prevKv) {
+            before(change).ifPresent(event::setPrevKv);
+        }
+        return event.build();
     }
 
     private static long revisionOf(KeyChange change) {

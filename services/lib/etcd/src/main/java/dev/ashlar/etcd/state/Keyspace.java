@@ -522,15 +522,11 @@ public final class Keyspace {
         return new Applied(answer, counters.getRevision());
     }
 
-    /**
-     * Reads the changes from a revision on: about {@code bytesMax} bytes.
-     *
-     * @param before whether each event has the key as it was before
-     */
-    public Changes changes(long from, boolean before, long bytesMax) throws IOException {
+    /** Reads one page of changes. */
+    public Changes changes(ChangeQuery query) throws IOException {
         return counters.getRestoring()
-                ? new Changes(List.of(), counters.getRevision(), counters.getCompacted())
-                : new ChangeReader(command, rows, versions, counters).read(from, before, bytesMax);
+                ? new Changes(List.of(), counters.getRevision(), 0, counters.getCompacted())
+                : new ChangeReader(command, rows, versions, counters).read(query);
     }
 
     /**

@@ -1,19 +1,16 @@
 package dev.ashlar.etcd.watch;
 
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 
 import dev.ashlar.etcd.call.Backend;
-import dev.ashlar.etcd.call.Checks;
-import dev.ashlar.etcd.proto.Event;
+import dev.ashlar.etcd.feed.Page;
+import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
@@ -25,29 +22,36 @@ import dev.ashlar.etcd.state.EtcdException;
  * The watches of one client's stream.
  *
  * <ol>
- *   <li>A watch begins when this store has everything that was acknowledged before. So the client misses no change after
- *       its last answer, whichever store gave that.
- *   <li>Each revision has an answer of its own, as in etcd. What had happened before the watch began comes together, and so
- *       does what happened while the client had too much to read.
+ *   <li>A watch begins when this store has everything that was acknowledged before, whichever store acknowledged it. Without a
+ *       leader it begins at the revision of this store, as in etcd.
  *   <li>The changes of one revision are never split, unless the client permits fragments.
- *   <li>A progress notification says that every event up to its revision was sent: it waits until all watches of the
- *       stream are that far.
- *   <li>A client that does not read what was sent gets nothing more until it does.
- *   <li>The stream ends when this store hears nothing from the leader any more, so that the client tries another one.
+ *   <li>A client resumes after the last progress notification. So a notification is never below an event that was sent, never
+ *       above one that was not, and never before the start of a watch.
+ *   <li>A client that does not read gets nothing more until it does, and its requests wait. The stream holds no events
+ *       meanwhile: it reads them again.
+ *   <li>The stream outlasts a lost leader, a replica that comes or goes, and a lack of memory: it tries again.
  * </ol>
  *
  * <p>Belongs to one event loop.
  */
 public final class WatchStream {
-    /** Id in an answer that belongs to no watch, or to all of them. */
+    /** Id in a response that belongs to no watch, or to all of them. */
     private static final long NO_ID = -1;
 
     private static final int WATCHES_MAX = 10_000;
-    private static final int WAITING_REQUESTS_MAX = 1_000;
+    private static final long NOT_WANTED = Long.MAX_VALUE;
 
     /** Client of the stream. */
     public interface Out {
-        void send(WatchResponse answer);
+        /** Sends a response without events. */
+        void send(WatchResponse response);
+
+        void send(EventPart part);
+
+        /** Whether {@link #send(EventPart)} copies even a large batch. */
+        default boolean copiesEvents() {
+            return true;
+        }
 
         /** Whether the client has too much to read already. When it has read that, {@link WatchStream#proceed} is called. */
         boolean isFull();
@@ -60,137 +64,96 @@ public final class WatchStream {
     }
 
     private final Backend backend;
+    private final Context loop;
     private final Out out;
+    private final EventSender sender;
     private final Runnable unlisten;
     private final Map<Long, Watcher> watchers = new TreeMap<>();
-    private final Queue<WatchRequest> requests = new ArrayDeque<>();
+    private final WatchRequests requests;
+    private Runnable whenReady = () -> {};
     private long nextId;
+
+    /** Highest revision that is known to exist. A read of changes may reach further than {@link Backend#revision}. */
+    private long newest;
+    /** Number of waiting requests that came before this store last caught up with the leader. */
+    private int confirmed;
+    /** Lowest revision that answers the client's request for progress. */
+    private long progressWanted = NOT_WANTED;
+
     private long toldProgress;
-    /** Newest revision when the client had too much to read. */
-    private long late;
+    /** Null unless the stream is busy with a revision that is larger than a page. */
+    private LargeRevision large;
 
-    private boolean handling;
-    private boolean reading;
-    private boolean progressWanted;
-    private boolean closed;
+    private boolean isConfirming;
+    private boolean isReading;
+    private boolean isProceeding;
+    private boolean isClosed;
 
-    /** Creates a stream on the event loop of a context. */
-    public WatchStream(Backend backend, Context context, Out out) {
+    /**
+     * Creates a stream on the event loop of a context.
+     *
+     * @param load pays for the memory of the requests and watches
+     */
+    public WatchStream(Backend backend, Load load, Context loop, Out out) {
         this.backend = backend;
+        this.loop = loop;
         this.out = out;
-        this.unlisten = backend.listen(() -> context.runOnContext(changed -> proceed()));
+        this.sender = new EventSender(backend, out);
+        this.requests = new WatchRequests(load);
+        this.unlisten = backend.listen(() -> loop.runOnContext(changed -> proceed()));
     }
 
     /** Takes a request of the client. Requests are handled in their order. */
     public void receive(WatchRequest request) {
-        if (requests.size() == WAITING_REQUESTS_MAX) {
-            fail(EtcdError.TOO_MANY_REQUESTS);
-            return;
+        if (!isClosed) {
+            refusal(() -> requests.add(request)).ifPresent(this::fail);
         }
-        requests.add(request);
-        handleNext();
+        // Otherwise the request before this one waits for something that calls proceed.
+        if (requests.size() == 1) {
+            proceed();
+        }
+    }
+
+    /** Whether another request is welcome. */
+    public boolean isReady() {
+        return requests.size() < WatchRequests.READY_BELOW;
+    }
+
+    /** Has a task run each time {@link #isReady} has turned true. */
+    public void whenReady(Runnable task) {
+        whenReady = task;
     }
 
     /** Ends all watches. */
     public void close() {
-        closed = true;
-        backend.load().unwatch(watchers.size());
-        watchers.clear();
-        requests.clear();
+        isClosed = true;
+        List.copyOf(watchers.values()).forEach(this::remove);
+        requests.close();
         unlisten.run();
     }
 
     public boolean isClosed() {
-        return closed;
+        return isClosed;
     }
 
     /** Ends the stream with an error for the client. */
     public void fail(EtcdError error) {
-        if (!closed) {
+        if (!isClosed) {
             close();
             out.fail(error);
         }
     }
 
-    private void fail(Throwable cause) {
-        fail(cause instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE);
+    /** Ends the stream, unless the cause passes by itself: then the next change or {@link #check} tries again. */
+    private void failUnlessTransient(Throwable cause) {
+        EtcdError error = errorOf(cause);
+        if (error != EtcdError.NO_LEADER && error != EtcdError.TIMEOUT && error != EtcdError.TOO_MANY_REQUESTS) {
+            fail(error);
+        }
     }
 
-    private void handleNext() {
-        WatchRequest request = closed || handling || out.isFull() ? null : requests.poll();
-        if (request == null) {
-            return;
-        }
-        handling = true;
-        if (request.hasCancelRequest()) {
-            cancel(request.getCancelRequest().getWatchId());
-            handled();
-            return;
-        }
-        backend.caughtUp().onComplete(revision -> {
-            if (closed) {
-                return;
-            }
-            if (revision.failed()) {
-                fail(revision.cause());
-                return;
-            }
-            if (request.hasCreateRequest()) {
-                create(request, revision.result());
-            } else {
-                progressWanted |= request.hasProgressRequest();
-            }
-            handled();
-        });
-    }
-
-    private void handled() {
-        handling = false;
-        proceed();
-        handleNext();
-    }
-
-    private void create(WatchRequest whole, long revision) {
-        WatchCreateRequest request = whole.getCreateRequest();
-        String problem = problem(whole);
-        if (!problem.isEmpty()) {
-            out.send(WatchResponse.newBuilder()
-                    .setHeader(backend.header(revision))
-                    .setWatchId(NO_ID)
-                    .setCreated(true)
-                    .setCanceled(true)
-                    .setCancelReason(problem)
-                    .build());
-            return;
-        }
-        long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
-        long from = request.getStartRevision() <= 0 ? revision + 1 : request.getStartRevision();
-        watchers.put(id, new Watcher(request, revision, from));
-        out.send(WatchResponse.newBuilder()
-                .setHeader(backend.header(revision))
-                .setWatchId(id)
-                .setCreated(true)
-                .build());
-    }
-
-    private String problem(WatchRequest whole) {
-        WatchCreateRequest request = whole.getCreateRequest();
-        if (Watcher.range(request).isEmpty()) {
-            return "mvcc: watcher range is empty";
-        }
-        if (request.getStartRevision() < 0) {
-            return EtcdError.COMPACTED.text();
-        }
-        if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
-            return "mvcc: duplicate watch ID provided on the WatchStream";
-        }
-        if (watchers.size() == WATCHES_MAX) {
-            return "ashlar: a stream has at most " + WATCHES_MAX + " watches";
-        }
-        return refusal(() -> out.permit(whole))
-                .or(() -> refusal(backend.load()::watch))
-                .map(EtcdError::text)
-                .orElse("");
+    private static EtcdError errorOf(Throwable cause) {
+        return cause instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE;
     }
 
     private static Optional<EtcdError> refusal(Runnable step) {
@@ -202,6 +165,126 @@ public final class WatchStream {
         }
     }
 
+    /** Sends what there is to send. */
+    public void proceed() {
+        if (isProceeding || isClosed) {
+            return;
+        }
+        isProceeding = true;
+        try {
+            newest = Math.max(newest, backend.revision());
+            handleRequests();
+            sendProgress();
+        } finally {
+            isProceeding = false;
+        }
+        if (out.isFull()) {
+            sender.isLateAt(newest);
+        } else if (!isReading && !isClosed) {
+            readChanges();
+        }
+    }
+
+    private boolean maySend() {
+        return !isClosed && !out.isFull() && !isInResponse();
+    }
+
+    private boolean isInResponse() {
+        return large != null && large.isInResponse();
+    }
+
+    // ---- Requests
+
+    private void handleRequests() {
+        boolean wasReady = isReady();
+        while (requests.size() > 0 && !isConfirming && maySend()) {
+            if (confirmed == 0 && requests.nextNeedsLeader()) {
+                confirm();
+                if (confirmed == 0) {
+                    break;
+                }
+            } else {
+                confirmed = Math.max(0, confirmed - 1);
+                handle(requests.remove());
+            }
+        }
+        if (!wasReady && isReady()) {
+            loop.runOnContext(later -> whenReady.run());
+        }
+    }
+
+    /** Catches up with the leader, once for all requests that wait. */
+    private void confirm() {
+        int waiting = requests.size();
+        isConfirming = true;
+        backend.readyToWatch().onComplete(revision -> {
+            isConfirming = false;
+            if (revision.succeeded() || (errorOf(revision.cause()) == EtcdError.NO_LEADER && backend.revision() > 0)) {
+                newest = Math.max(newest, revision.succeeded() ? revision.result() : backend.revision());
+                confirmed = waiting;
+                proceed();
+            } else {
+                failUnlessTransient(revision.cause());
+            }
+        });
+    }
+
+    private void handle(WatchRequests.Request request) {
+        switch (request) {
+            case WatchRequests.Create(Watcher watcher) -> create(watcher);
+            case WatchRequests.Refused(EtcdError error) -> refuse(error.text());
+            case WatchRequests.Cancel(long id) ->
+                Optional.ofNullable(watchers.get(id)).ifPresent(watcher -> cancel(watcher, ""));
+            case WatchRequests.Progress() -> {
+                progressWanted = newest;
+                sendProgress();
+            }
+        }
+    }
+
+    private void create(Watcher watcher) {
+        String problem = problem(watcher);
+        if (!problem.isEmpty()) {
+            watcher.close();
+            refuse(problem);
+            return;
+        }
+        long id = watcher.request().getWatchId() == 0
+                ? freeId()
+                : watcher.request().getWatchId();
+        watcher.begin(id, newest);
+        watchers.put(id, watcher);
+        out.send(response(id, newest).setCreated(true).build());
+    }
+
+    private void refuse(String reason) {
+        out.send(response(NO_ID, newest)
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+    }
+
+    private String problem(Watcher watcher) {
+        WatchCreateRequest request = watcher.request();
+        if (watcher.range().isEmpty()) {
+            return "mvcc: watcher range is empty";
+        }
+        if (request.getStartRevision() < 0) {
+            return EtcdError.COMPACTED.text();
+        }
+        if (request.getWatchId() != 0 && watchers.containsKey(request.getWatchId())) {
+            return "mvcc: duplicate watch ID provided on the WatchStream";
+        }
+        if (watchers.size() == WATCHES_MAX) {
+            return "ashlar: a stream has at most " + WATCHES_MAX + " watches";
+        }
+        return refusal(() -> out.permit(watcher.whole()))
+                .or(() -> refusal(backend.load()::watch))
+                .map(EtcdError::text)
+                .orElse("");
+    }
+
     private long freeId() {
         while (watchers.containsKey(nextId)) {
             nextId++;
@@ -209,151 +292,155 @@ public final class WatchStream {
         return nextId++;
     }
 
-    private void cancel(long id) {
-        if (remove(id)) {
-            out.send(canceled(id, backend.revision()).build());
+    private void cancel(Watcher watcher, String reason) {
+        cancel(watcher, response(watcher.id(), newest).setCancelReason(reason));
+    }
+
+    private void cancel(Watcher watcher, WatchResponse.Builder response) {
+        if (!watcher.isClosed()) {
+            remove(watcher);
+            out.send(response.setCanceled(true).build());
         }
     }
 
-    private boolean remove(long id) {
-        if (watchers.remove(id) == null) {
-            return false;
-        }
+    private void remove(Watcher watcher) {
+        watchers.remove(watcher.id());
+        watcher.close();
         backend.load().unwatch(1);
-        return true;
     }
 
-    private WatchResponse.Builder canceled(long id, long revision) {
-        return WatchResponse.newBuilder()
-                .setHeader(backend.header(revision))
-                .setWatchId(id)
-                .setCanceled(true);
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(backend.header(revision)).setWatchId(id);
     }
 
-    /** Sends what there is to send. */
-    public void proceed() {
-        if (reading || closed) {
+    // ---- Progress
+
+    private void sendProgress() {
+        if (progressWanted == NOT_WANTED || !maySend()) {
             return;
         }
-        long applied = backend.revision();
-        if (out.isFull()) {
-            late = applied;
-            return;
+        long reached = watchers.values().stream()
+                .mapToLong(watcher -> watcher.next() - 1)
+                .reduce(newest, Math::min);
+        if (reached >= Math.max(progressWanted, Math.max(toldProgress, sender.highest()))
+                && watchers.values().stream().allMatch(watcher -> watcher.hasStarted(reached))) {
+            progressWanted = NOT_WANTED;
+            toldProgress = reached;
+            out.send(response(NO_ID, reached).build());
         }
-        OptionalLong from = watchers.values().stream()
-                .mapToLong(Watcher::next)
-                .filter(next -> next <= applied)
-                .min();
-        if (from.isPresent()) {
-            reading = true;
-            // A watch that is created meanwhile may need earlier changes, or more of them.
-            List<Map.Entry<Long, Watcher>> readers = List.copyOf(watchers.entrySet());
-            boolean before = watchers.values().stream().anyMatch(Watcher::wantsBefore);
-            backend.changes(from.getAsLong(), before).onComplete(read -> changes(readers, read));
-            return;
-        }
-        if (progressWanted && applied >= toldProgress) {
-            progressWanted = false;
-            out.send(progress(NO_ID, applied));
-        }
-        handleNext();
     }
 
-    private WatchResponse progress(long id, long revision) {
-        toldProgress = revision;
-        return WatchResponse.newBuilder()
-                .setHeader(backend.header(revision))
-                .setWatchId(id)
-                .build();
-    }
-
-    /** Tells clients that asked for it how far their silent watches are. To be called now and then. */
+    /** Tells clients that asked for it how far their silent watches are. Must be called now and then. */
     public void notifyProgress() {
-        long applied = backend.revision();
-        watchers.forEach((id, watcher) -> {
-            if (watcher.isSilent() && watcher.next() > applied && applied >= toldProgress) {
-                out.send(progress(id, applied));
+        if (!maySend()) {
+            return;
+        }
+        for (Watcher watcher : List.copyOf(watchers.values())) {
+            if (watcher.isSilent() && watcher.next() > newest && watcher.hasStarted(newest)) {
+                toldProgress = newest;
+                out.send(response(watcher.id(), newest).build());
             }
-        });
+        }
     }
 
-    /** Ends what cannot go on: the stream, or watches that the client may not have any more. To be called now and then. */
+    /**
+     * Ends what cannot go on: the stream of a deleted keyspace, or watches that the client may not have any more. Tries again
+     * what has failed. Must be called now and then.
+     */
     public void check() {
-        Optional<EtcdError> problem = watchers.isEmpty() ? Optional.empty() : backend.problem();
-        if (problem.isPresent()) {
-            fail(problem.get());
-            return;
+        if (!watchers.isEmpty()) {
+            backend.problem().ifPresent(problem -> failUnlessTransient(problem.exception()));
         }
-        for (long id : List.copyOf(watchers.keySet())) {
-            refusal(() -> out.permit(watchers.get(id).whole())).ifPresent(refused -> {
-                remove(id);
-                out.send(canceled(id, backend.revision())
-                        .setCancelReason(refused.text())
-                        .build());
+        for (Watcher watcher : List.copyOf(watchers.values())) {
+            refusal(() -> out.permit(watcher.whole())).ifPresent(refused -> {
+                if (isInResponse()) {
+                    fail(refused);
+                } else {
+                    cancel(watcher, refused.text());
+                }
             });
-        }
-    }
-
-    private void changes(List<Map.Entry<Long, Watcher>> readers, AsyncResult<Changes> read) {
-        reading = false;
-        if (closed) {
-            return;
-        }
-        if (read.failed()) {
-            fail(read.cause());
-            return;
-        }
-        Changes changes = read.result();
-        for (Map.Entry<Long, Watcher> reader : readers) {
-            long id = reader.getKey();
-            Watcher watcher = reader.getValue();
-            if (out.isFull()) {
-                break;
-            } else if (watchers.get(id) != watcher) {
-                continue;
-            } else if (watcher.next() < changes.compacted()) {
-                remove(id);
-                out.send(canceled(id, 0).setCompactRevision(changes.compacted()).build());
-            } else {
-                send(id, watcher, watcher.take(changes.events(), changes.to()), changes.to());
-            }
         }
         proceed();
     }
 
-    private void send(long id, Watcher watcher, List<Event> events, long to) {
-        long past = Math.max(watcher.begun(), late);
-        int sent = 0;
-        while (sent < events.size()) {
-            long revision = revisionOf(events.get(sent));
-            int end = sent + 1;
-            while (end < events.size() && revisionOf(events.get(end)) <= Math.max(revision, past)) {
-                end++;
+    // ---- Events
+
+    private void readChanges() {
+        if (large != null) {
+            read(large.revision(), large.nextChange(), large.prevKv(), this::takePart);
+            return;
+        }
+        long from = Long.MAX_VALUE;
+        boolean anyPrevKv = false;
+        for (Watcher watcher : watchers.values()) {
+            from = Math.min(from, watcher.next());
+            anyPrevKv |= watcher.wantsPrevKv();
+        }
+        if (from <= newest) {
+            // A watch that is created meanwhile may need earlier changes, or more of them.
+            List<Watcher> readers = List.copyOf(watchers.values());
+            boolean prevKv = anyPrevKv;
+            read(from, 0, prevKv, page -> take(page, readers, prevKv));
+        }
+    }
+
+    private void read(long revision, int change, boolean prevKv, Consumer<Page> taker) {
+        isReading = true;
+        backend.changes().read(loop, revision, change, prevKv, read -> {
+            try {
+                if (read.failed()) {
+                    failUnlessTransient(read.cause());
+                    return;
+                }
+                Changes changes = read.result().changes();
+                if (isClosed || (changes.to() < revision && !changes.isPartial())) {
+                    return; // The replica that was read is behind the one that named the revision.
+                }
+                newest = Math.max(newest, changes.to());
+                isProceeding = true;
+                refusal(() -> taker.accept(read.result())).ifPresent(this::fail);
+            } finally {
+                isReading = false;
+                isProceeding = false;
             }
-            sendTogether(id, watcher, events.subList(sent, end), revision <= past ? to : revision);
-            sent = end;
+            proceed();
+        });
+    }
+
+    private void take(Page page, List<Watcher> readers, boolean prevKv) {
+        Changes changes = page.changes();
+        boolean hasRoom = true;
+        for (Watcher watcher : readers) {
+            if (watcher.next() < changes.compacted()) {
+                cancel(watcher, response(watcher.id(), 0).setCompactRevision(changes.compacted()));
+            } else if (changes.isPartial()) {
+                watcher.passed(changes.to());
+            } else {
+                hasRoom = hasRoom && sender.send(watcher, page);
+            }
+        }
+        if (changes.isPartial()) {
+            List<Watcher> due = readers.stream()
+                    .filter(watcher -> !watcher.isClosed() && watcher.next() == changes.to() + 1)
+                    .toList();
+            if (!due.isEmpty()) {
+                large = new LargeRevision(changes, due, prevKv, sender, this::cancelAsTooLarge);
+                takePart(page);
+            }
         }
     }
 
-    private static long revisionOf(Event event) {
-        return event.getKv().getModRevision();
+    private void takePart(Page page) {
+        large.take(page);
+        if (large.isDone()) {
+            large = null;
+        }
     }
 
-    private void sendTogether(long id, Watcher watcher, List<Event> events, long revision) {
-        int sent = 0;
-        while (sent < events.size()) {
-            WatchResponse.Builder part = WatchResponse.newBuilder()
-                    .setHeader(backend.header(revision))
-                    .setWatchId(id);
-            long bytes = 0;
-            do {
-                Event event = events.get(sent++);
-                part.addEvents(event);
-                bytes += event.getSerializedSize();
-            } while (sent < events.size()
-                    && (!watcher.wantsFragments()
-                            || bytes + events.get(sent).getSerializedSize() < Checks.REQUEST_BYTES_MAX));
-            out.send(part.setFragment(sent < events.size()).build());
-        }
+    private void cancelAsTooLarge(Watcher watcher) {
+        cancel(
+                watcher,
+                "ashlar: the events of one revision exceed 2 GiB, the limit of a message; create the watch with"
+                        + " `fragment`");
     }
 }

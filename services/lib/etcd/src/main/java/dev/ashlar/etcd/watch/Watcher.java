@@ -1,10 +1,8 @@
 package dev.ashlar.etcd.watch;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest.FilterType;
@@ -14,26 +12,67 @@ import dev.ashlar.etcd.state.KeyRange;
 /** One watch of a stream, and how far it is. Belongs to the event loop of its stream. */
 final class Watcher {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    /** Heap for the objects of a watch, beside its keys. */
+    private static final int OVERHEAD_BYTES = 400;
 
+    /** The request without its filters and unknown fields, whose number has no limit. */
     private final WatchCreateRequest request;
+
     private final KeyRange range;
+    private final boolean wantsPuts;
+    private final boolean wantsDeletions;
+    private final Reservation memory;
+    private long id;
     /** Newest revision when the watch began. */
-    private final long begun;
+    private long begun;
     /** Lowest revision whose events were not sent yet. */
     private long next;
-    /** Whether anything was sent since the last look; the answer to the request is the first. */
+    /** Whether anything was sent since the last look; the response to the request is the first. */
     private boolean active = true;
 
-    Watcher(WatchCreateRequest request, long begun, long next) {
-        this.request = request;
-        this.begun = begun;
-        this.range = range(request);
-        this.next = next;
+    private boolean isClosed;
+
+    /** @param memory holds {@link #bytes} until {@link #close} */
+    Watcher(WatchCreateRequest request, Reservation memory) {
+        this.request = WatchCreateRequest.newBuilder()
+                .setKey(request.getKey())
+                .setRangeEnd(request.getRangeEnd())
+                .setStartRevision(request.getStartRevision())
+                .setProgressNotify(request.getProgressNotify())
+                .setPrevKv(request.getPrevKv())
+                .setWatchId(request.getWatchId())
+                .setFragment(request.getFragment())
+                .build();
+        // Without a key the range begins at the lowest one.
+        this.range = new KeyRange(request.getKey().isEmpty() ? ZERO : request.getKey(), request.getRangeEnd());
+        this.wantsPuts = !request.getFiltersList().contains(FilterType.NOPUT);
+        this.wantsDeletions = !request.getFiltersList().contains(FilterType.NODELETE);
+        this.memory = memory;
     }
 
-    /** Keys that a watch is for. Without a key it begins at the lowest one. */
-    static KeyRange range(WatchCreateRequest request) {
-        return new KeyRange(request.getKey().isEmpty() ? ZERO : request.getKey(), request.getRangeEnd());
+    /** Heap that the watch of a request takes. */
+    static long bytes(WatchCreateRequest request) {
+        return OVERHEAD_BYTES + request.getKey().size() + request.getRangeEnd().size();
+    }
+
+    /** @param revision the newest one */
+    void begin(long newId, long revision) {
+        id = newId;
+        begun = revision;
+        next = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
+    }
+
+    void close() {
+        isClosed = true;
+        memory.close();
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    long id() {
+        return id;
     }
 
     long next() {
@@ -44,17 +83,30 @@ final class Watcher {
         return begun;
     }
 
+    KeyRange range() {
+        return range;
+    }
+
+    WatchCreateRequest request() {
+        return request;
+    }
+
     /** The request that created this watch. */
     WatchRequest whole() {
         return WatchRequest.newBuilder().setCreateRequest(request).build();
     }
 
-    boolean wantsBefore() {
+    boolean wantsPrevKv() {
         return request.getPrevKv();
     }
 
     boolean wantsFragments() {
         return request.getFragment();
+    }
+
+    /** Whether a client that resumes after a progress notification at this revision gets nothing before its start. */
+    boolean hasStarted(long revision) {
+        return revision + 1 >= request.getStartRevision();
     }
 
     /** Whether to tell the client how far the watch is, since it asked for that and has heard nothing lately. */
@@ -64,25 +116,21 @@ final class Watcher {
         return silent;
     }
 
-    /** Takes the events that are for this watch, and counts all up to a revision as sent. */
-    List<Event> take(List<Event> events, long to) {
-        List<Event> taken = new ArrayList<>();
-        for (Event event : events) {
-            if (event.getKv().getModRevision() >= next && isWanted(event)) {
-                taken.add(
-                        wantsBefore() || !event.hasPrevKv()
-                                ? event
-                                : event.toBuilder().clearPrevKv().build());
-            }
-        }
-        next = Math.max(next, to + 1);
-        active |= !taken.isEmpty();
-        return taken;
+    /** Whether an event is for this watch, and was not sent yet. */
+    boolean wants(Event event) {
+        return event.getKv().getModRevision() >= next
+                && (event.getType() == Event.EventType.PUT ? wantsPuts : wantsDeletions)
+                && range.contains(event.getKv().getKey());
     }
 
-    private boolean isWanted(Event event) {
-        FilterType excluded = event.getType() == Event.EventType.PUT ? FilterType.NOPUT : FilterType.NODELETE;
-        return range.contains(event.getKv().getKey())
-                && !request.getFiltersList().contains(excluded);
+    /** Records that the events of a revision were sent. */
+    void sent(long revision) {
+        active = true;
+        passed(revision);
+    }
+
+    /** Records that no event up to a revision is left to send. */
+    void passed(long revision) {
+        next = Math.max(next, revision + 1);
     }
 }

@@ -6,7 +6,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
@@ -23,6 +25,7 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.call.Work;
+import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyValue;
@@ -34,6 +37,7 @@ import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.ChangeQuery;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
@@ -43,11 +47,12 @@ import dev.ashlar.etcd.state.Table;
 
 /** A keyspace in memory that answers at once. Any thread. */
 final class MemoryBackend implements Backend {
-    private static final long CHANGES_BYTES = 1 << 20;
-
     private final Table.Changing table = MemoryTable.empty();
     private final Keyspace keyspace;
-    private final Load load = Load.ofStore(Budget.ofHeap()).ofKeyspace(0);
+    private final Load load;
+    private final ChangePages pages;
+    private final AtomicInteger problemChecks = new AtomicInteger();
+    private final AtomicBoolean failsNextRead = new AtomicBoolean();
     private final Set<Runnable> listeners = new CopyOnWriteArraySet<>();
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Future<Void> answersWaitFor = Future.succeededFuture();
@@ -55,7 +60,17 @@ final class MemoryBackend implements Backend {
     private volatile long quotaBytes;
     private volatile boolean hasMajority = true;
 
+    private volatile boolean hasLeader = true;
+    private volatile long shownRevisionMax = Long.MAX_VALUE;
+    private volatile CompletableFuture<Void> readsWaitFor = CompletableFuture.completedFuture(null);
+
     MemoryBackend() throws IOException {
+        this(Budget.ofHeap());
+    }
+
+    MemoryBackend(Budget budget) throws IOException {
+        load = Load.ofStore(budget).ofKeyspace(0);
+        pages = new ChangePages(load, this::read);
         keyspace = Keyspace.open(table, 0);
     }
 
@@ -70,7 +85,7 @@ final class MemoryBackend implements Backend {
         run(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
     }
 
-    private Applied run(Message request) {
+    Applied run(Message request) {
         Applied applied;
         synchronized (keyspace) {
             try {
@@ -88,6 +103,9 @@ final class MemoryBackend implements Backend {
 
     @Override
     public Future<byte[]> ask(Method method, Message request, Caller caller) {
+        if (!hasLeader) {
+            return Future.failedFuture(EtcdError.NO_LEADER.exception());
+        }
         try {
             Applied applied = run(request);
             asked.incrementAndGet();
@@ -165,19 +183,23 @@ final class MemoryBackend implements Backend {
 
     @Override
     public Optional<EtcdError> problem() {
-        return Optional.empty();
+        Optional<EtcdError> problem = hasLeader ? Optional.empty() : Optional.of(EtcdError.NO_LEADER);
+        problemChecks.incrementAndGet();
+        return problem;
     }
 
     @Override
     public long revision() {
         synchronized (keyspace) {
-            return keyspace.revision();
+            return Math.min(shownRevisionMax, keyspace.revision());
         }
     }
 
     @Override
     public Future<Long> current() {
-        return hasMajority ? Future.succeededFuture(revision()) : Future.failedFuture(EtcdError.NO_LEADER.exception());
+        return hasMajority && hasLeader
+                ? Future.succeededFuture(revision())
+                : Future.failedFuture(EtcdError.NO_LEADER.exception());
     }
 
     @Override
@@ -186,14 +208,46 @@ final class MemoryBackend implements Backend {
     }
 
     @Override
-    public Future<Changes> changes(long from, boolean before) {
-        synchronized (keyspace) {
-            try {
-                return Future.succeededFuture(keyspace.changes(from, before, CHANGES_BYTES));
-            } catch (IOException impossible) {
-                throw new UncheckedIOException(impossible);
+    public ChangePages changes() {
+        return pages;
+    }
+
+    private Future<Changes> read(ChangeQuery query) {
+        return Vertx.currentContext().executeBlocking(() -> {
+            readsWaitFor.join();
+            if (failsNextRead.getAndSet(false)) {
+                throw EtcdError.NO_LEADER.exception();
             }
-        }
+            synchronized (keyspace) {
+                return keyspace.changes(query);
+            }
+        });
+    }
+
+    void hasLeader(boolean value) {
+        hasLeader = value;
+    }
+
+    /** How often {@link #problem} was called. */
+    int problemChecks() {
+        return problemChecks.get();
+    }
+
+    /** Lets {@link #revision} lag behind the changes that can be read, as on a store without a replica. */
+    void showRevision(long max) {
+        shownRevisionMax = max;
+    }
+
+    void failNextRead() {
+        failsNextRead.set(true);
+    }
+
+    void pauseReads() {
+        readsWaitFor = new CompletableFuture<>();
+    }
+
+    void resumeReads() {
+        readsWaitFor.complete(null);
     }
 
     @Override

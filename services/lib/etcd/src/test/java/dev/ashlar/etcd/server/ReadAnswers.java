@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import java.io.ByteArrayOutputStream;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -10,6 +11,7 @@ import io.vertx.core.Promise;
 
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.watch.EventPart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,6 +23,7 @@ final class ReadAnswers implements AnswerStream {
     private final BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();
     private final Promise<Void> gone = Promise.promise();
     private final Promise<Optional<EtcdError>> end = Promise.promise();
+    private final ByteArrayOutputStream parts = new ByteArrayOutputStream();
     private volatile Runnable whenRead = () -> {};
 
     ReadAnswers(Context loop) {
@@ -55,6 +58,18 @@ final class ReadAnswers implements AnswerStream {
     @Override
     public void send(byte[] answer) {
         answers.add(answer);
+    }
+
+    @Override
+    public void send(EventPart part) {
+        if (part.isFirst()) {
+            parts.reset();
+            parts.writeBytes(part.head().toByteArray());
+        }
+        parts.writeBytes(part.events().encoded());
+        if (part.isLast()) {
+            send(parts.toByteArray());
+        }
     }
 
     @Override

@@ -204,9 +204,10 @@ class KeyspaceModelTest {
         TreeMap<ByteString, String> now = new TreeMap<>(KeyRange::compare);
         now.putAll(revisions.get((int) Math.max(1, compacted)));
         long next = Math.max(1, compacted) + 1;
+        int change = 0;
         while (next < revisions.size()) {
-            // A small limit, so that many reads are needed.
-            Changes changes = keyspace.changes(next, true, 40);
+            // A small limit, so that many reads are needed, and revisions of three changes come in parts.
+            Changes changes = keyspace.changes(new ChangeQuery(next, change, true, 500, false));
             for (Event event : changes.events()) {
                 KeyValue kv = event.getKv();
                 String before = event.hasPrevKv() ? event.getPrevKv().getValue().toStringUtf8() : null;
@@ -215,8 +216,13 @@ class KeyspaceModelTest {
                         : now.remove(kv.getKey());
                 assertThat(before).isEqualTo(old);
             }
-            assertThat(changes.to()).isGreaterThanOrEqualTo(next);
-            assertThat(now).isEqualTo(revisions.get((int) changes.to()));
+            if (changes.isPartial()) {
+                assertThat(changes.nextChange()).isGreaterThan(change);
+            } else {
+                assertThat(changes.to()).isGreaterThanOrEqualTo(next);
+                assertThat(now).isEqualTo(revisions.get((int) changes.to()));
+            }
+            change = changes.nextChange();
             next = changes.to() + 1;
         }
         long[] bytes = new long[1];

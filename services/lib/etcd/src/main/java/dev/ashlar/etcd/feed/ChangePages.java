@@ -1,0 +1,121 @@
+package dev.ashlar.etcd.feed;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
+
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.state.ChangeQuery;
+import dev.ashlar.etcd.state.Changes;
+
+/**
+ * Reader of one keyspace's changes for all of its watches. Streams of one event loop that ask for the same page share one read.
+ *
+ * <p>The size of a page is not known before it is read. So a read begins with a small reservation, which never queues behind
+ * large responses, and waits for a large one only when the next revision does not fit. Thread-safe.
+ */
+public final class ChangePages {
+    /** Limit for a page, unless it is one event. An event with its previous value has up to 3 MiB. */
+    public static final int PAGE_BYTES = 1 << 20;
+    /** Memory for reading the largest page, and for encoding it once. */
+    public static final long PAGE_RESERVED_BYTES = 8 << 20;
+
+    /** Limit for a page that can be read and encoded within a small reservation. */
+    public static final int SMALL_PAGE_BYTES = (int) (Budget.SMALL_BYTES / (1 + Page.COPIES));
+
+    private record Wanted(Context loop, long revision, int change, boolean prevKv) {
+        ChangeQuery query(boolean isSmall) {
+            return new ChangeQuery(revision, change, prevKv, isSmall ? SMALL_PAGE_BYTES : PAGE_BYTES, isSmall);
+        }
+    }
+
+    private final Load load;
+    private final Function<ChangeQuery, Future<Changes>> source;
+    /** The reads in flight. Each list belongs to the event loop in its key. */
+    private final Map<Wanted, List<Handler<AsyncResult<Page>>>> reading = new ConcurrentHashMap<>();
+    /** Whether the last page was so large that the next one will hardly be small. */
+    private volatile boolean wasLarge;
+
+    /** @param source reads a page; its result comes later, on the event loop of the caller */
+    public ChangePages(Load load, Function<ChangeQuery, Future<Changes>> source) {
+        this.load = load;
+        this.source = source;
+    }
+
+    /**
+     * Reads a page. Must be called on the event loop of {@code loop}.
+     *
+     * @param change 0, or {@link Changes#nextChange} of the page before
+     * @param reader must not keep the page, whose memory is given back when all its readers have returned
+     */
+    public void read(Context loop, long revision, int change, boolean prevKv, Handler<AsyncResult<Page>> reader) {
+        Wanted wanted = new Wanted(loop, revision, change, prevKv);
+        List<Handler<AsyncResult<Page>>> readers = reading.computeIfAbsent(wanted, first -> new ArrayList<>());
+        readers.add(reader);
+        if (readers.size() == 1) {
+            read(wanted).onComplete(page -> {
+                try {
+                    reading.remove(wanted).forEach(one -> one.handle(page));
+                } finally {
+                    if (page.succeeded()) {
+                        page.result().release();
+                    }
+                }
+            });
+        }
+    }
+
+    private Future<Page> read(Wanted wanted) {
+        if (wanted.change() > 0) {
+            return readLarge(wanted);
+        }
+        Optional<Reservation> room =
+                wasLarge ? load.account().tryReserve(Resource.RESPONSE_BYTES, PAGE_RESERVED_BYTES) : Optional.empty();
+        if (room.isPresent()) {
+            return read(wanted.query(false), room.get());
+        }
+        return reserve(Budget.SMALL_BYTES)
+                .compose(small -> read(wanted.query(true), small))
+                .compose(page -> {
+                    if (page.changes().to() >= wanted.revision()) {
+                        return Future.succeededFuture(page);
+                    }
+                    page.release();
+                    return readLarge(wanted);
+                });
+    }
+
+    private Future<Page> readLarge(Wanted wanted) {
+        return reserve(PAGE_RESERVED_BYTES).compose(large -> read(wanted.query(false), large));
+    }
+
+    private Future<Reservation> reserve(long bytes) {
+        // The wait is for all readers of the page, so no single client ends it.
+        return load.reserve(
+                Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future());
+    }
+
+    private Future<Page> read(ChangeQuery query, Reservation memory) {
+        return Future.succeededFuture(query).compose(source).transform(read -> {
+            if (read.failed()) {
+                memory.close();
+                return Future.failedFuture(read.cause());
+            }
+            long bytes = read.result().bytes();
+            wasLarge = bytes > SMALL_PAGE_BYTES / 2;
+            return Future.succeededFuture(new Page(read.result(), query.change(), bytes, memory));
+        });
+    }
+}
