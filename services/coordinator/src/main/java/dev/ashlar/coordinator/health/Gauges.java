@@ -9,7 +9,10 @@ import jakarta.inject.Inject;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.StartupEvent;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 
+import dev.ashlar.access.Access;
+import dev.ashlar.access.tls.Certificates;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.state.Presence;
 
@@ -25,7 +28,28 @@ public class Gauges {
         this.registry = registry;
     }
 
-    void register(@Observes StartupEvent started) {
+    void register(
+            @Observes StartupEvent started,
+            Access access,
+            @ConfigProperty(name = "quarkus.application.version", defaultValue = "0") String version) {
+        Gauge.builder("ashlar_build_info", () -> 1)
+                .description("Always 1; the label has the version of this process")
+                .tag("version", version)
+                .register(registry);
+        certificate(registry, access, "tls.crt", Certificates::certificateExpiry);
+        certificate(registry, access, "ca.crt", Certificates::caExpiry);
+        gauge(
+                "ashlar_stops_held",
+                "Stores that wait for the permission to stop, as the leading coordinator knows",
+                r -> r.control().heldStops().size());
+        gauge(
+                "ashlar_backup_last_timestamp_seconds",
+                "When a store last sent a whole backup; 0 when the journal has no such event",
+                r -> r.group()
+                        .journal()
+                        .newest("backup_sent")
+                        .map(event -> event.atMs() / 1_000.0)
+                        .orElse(0.0));
         gauge(
                 "ashlar_coordinator_leads",
                 "1 while this coordinator leads",
@@ -85,5 +109,15 @@ public class Gauges {
 
     private static double read(CoordinatorNode node, ToDoubleFunction<CoordinatorNode.Running> value) {
         return node.running().map(value::applyAsDouble).orElse(0.0);
+    }
+
+    private static void certificate(
+            MeterRegistry registry, Access access, String file, ToDoubleFunction<Certificates> expiry) {
+        Gauge.builder(
+                        "ashlar_certificate_expiry_timestamp_seconds",
+                        () -> access.certificates().map(expiry::applyAsDouble).orElse(Double.NaN))
+                .description("When the certificate or the newest CA in use expires; NaN without TLS")
+                .tag("file", file)
+                .register(registry);
     }
 }

@@ -2,6 +2,7 @@ package dev.ashlar.coordinator.journal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.Event;
@@ -41,6 +42,13 @@ public final class Journal {
             from = Math.clamp(after - events.get(0).id() + 1, from, events.size());
         }
         return List.copyOf(events.subList(from, Math.min(events.size(), from + limit)));
+    }
+
+    /** The newest event of a kind. */
+    public synchronized Optional<Event> newest(String kind) {
+        return events.reversed().stream()
+                .filter(event -> event.kind().equals(kind))
+                .findFirst();
     }
 
     /** The id of the newest event, 0 when there is none. */

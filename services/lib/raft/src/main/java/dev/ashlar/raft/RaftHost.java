@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 
 /** Host of all Raft groups of one process, which share one engine on one event loop, one log and one transport. */
 public interface RaftHost extends AutoCloseable {
@@ -49,6 +50,9 @@ public interface RaftHost extends AutoCloseable {
 
     /** Health of the engine. */
     Pulse pulse();
+
+    /** Sets the receiver of the duration of each sync of the log, in nanoseconds. It runs on the engine thread. */
+    void onSync(LongConsumer listener);
 
     /**
      * Why the engine has stopped (a write or sync of the log failed), or an empty string. The process should then exit.

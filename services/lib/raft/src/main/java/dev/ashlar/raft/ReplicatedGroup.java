@@ -14,6 +14,9 @@ public interface ReplicatedGroup {
     /** The newest status, never older than the last turn of the engine. */
     GroupStatus status();
 
+    /** Number of terms whose leader this replica has learned since it started, the first one included. */
+    long leaderChanges();
+
     /**
      * Whether this replica is the leader and holds a valid lease. While it does, its local state contains every
      * acknowledged write, so local reads are linearizable (S2). Costs one volatile read and one clock read.

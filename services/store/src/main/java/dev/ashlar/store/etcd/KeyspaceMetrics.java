@@ -22,6 +22,9 @@ import io.vertx.core.Vertx;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.kv.KeyCounts;
+import dev.ashlar.store.replica.IntegrityLoop;
+import dev.ashlar.store.replica.Replicas;
 
 /**
  * Metrics of keyspaces. There may be thousands of them, so only the {@value #SHOWN_MAX} largest ones have series for what
@@ -41,16 +44,23 @@ class KeyspaceMetrics {
     private final LocalKeyspaces local;
     private final EtcdBackends backends;
     private final FullKeyspaces full;
+    private final IntegrityLoop integrity;
     private final Map<EtcdBackend, List<Meter>> busiest = new HashMap<>();
 
     @Inject
     KeyspaceMetrics(
-            Vertx vertx, MeterRegistry registry, LocalKeyspaces local, EtcdBackends backends, FullKeyspaces full) {
+            Vertx vertx,
+            MeterRegistry registry,
+            LocalKeyspaces local,
+            EtcdBackends backends,
+            FullKeyspaces full,
+            IntegrityLoop integrity) {
         this.vertx = vertx;
         this.registry = registry;
         this.local = local;
         this.backends = backends;
         this.full = full;
+        this.integrity = integrity;
     }
 
     void start() {
@@ -66,21 +76,27 @@ class KeyspaceMetrics {
         MultiGauge revisions = gauge("ashlar_keyspace_revision", "Revision of the keyspace");
         MultiGauge sizes = gauge("ashlar_keyspace_bytes", "Size of all stored changes of the keyspace");
         MultiGauge quotas = gauge("ashlar_keyspace_quota_bytes", "Limit for the size of the keyspace; 0 for none");
+        MultiGauge keys = gauge("ashlar_keyspace_keys", "Keys of the keyspace at the last comparison of replicas");
         vertx.setPeriodic(
                 RENEW_EVERY_MS,
                 timer -> vertx.executeBlocking(() -> {
                     List<MultiGauge.Row<?>> revision = new ArrayList<>();
                     List<MultiGauge.Row<?>> size = new ArrayList<>();
                     List<MultiGauge.Row<?>> quota = new ArrayList<>();
+                    List<MultiGauge.Row<?>> key = new ArrayList<>();
+                    Optional<KeyCounts> counts = integrity.keyCounts(Replicas.KEYSPACES);
                     for (Held keyspace : largest()) {
                         Tags tags = Tags.of("keyspace", keyspace.entry().getName());
                         revision.add(MultiGauge.Row.of(tags, keyspace.seen().revision()));
                         size.add(MultiGauge.Row.of(tags, keyspace.seen().bytes()));
                         quota.add(MultiGauge.Row.of(tags, keyspace.entry().getQuotaBytes()));
+                        counts.ifPresent(counted -> key.add(MultiGauge.Row.of(
+                                tags, counted.ofKeyspace(keyspace.entry().getNumber()))));
                     }
                     revisions.register(revision, true);
                     sizes.register(size, true);
                     quotas.register(quota, true);
+                    keys.register(key, true);
                     renewBusiest();
                     return null;
                 }));

@@ -490,8 +490,8 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         return walk(view, part::walk);
     }
 
-    StateChecksum checksumOf(StateView view, LongConsumer pace) throws IOException {
-        return checksum(view, pace);
+    StateChecksum checksumOf(StateView view, LongConsumer pace, KeyCounts keys) throws IOException {
+        return checksum(view, pace, keys::add);
     }
 
     /** Function that reads rows: {@code Walk} of the base class, for this package. */

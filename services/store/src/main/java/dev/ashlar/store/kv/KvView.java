@@ -138,7 +138,12 @@ public final class KvView implements AutoCloseable {
      * @param pace receives the number of bytes of each part after it was read; may wait
      */
     public StateChecksum checksum(LongConsumer pace) throws IOException {
-        return shard.checksumOf(view, pace);
+        return checksum(pace, new KeyCounts());
+    }
+
+    /** As {@link #checksum(LongConsumer)}, and counts the keys on the way. */
+    public StateChecksum checksum(LongConsumer pace, KeyCounts keys) throws IOException {
+        return shard.checksumOf(view, pace, keys);
     }
 
     /** Computes a checksum over the items alone. */

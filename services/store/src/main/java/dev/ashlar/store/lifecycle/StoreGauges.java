@@ -1,7 +1,9 @@
 package dev.ashlar.store.lifecycle;
 
-import java.util.ArrayList;
+import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -13,17 +15,19 @@ import jakarta.inject.Singleton;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import io.quarkus.runtime.StartupEvent;
 
+import dev.ashlar.access.Access;
+import dev.ashlar.access.tls.Certificates;
 import dev.ashlar.raft.Pulse;
+import dev.ashlar.store.replica.IntegrityLoop;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Metrics of the store and of each replica. A timer renews the rows of the replicas every few seconds, since replicas
+ * Metrics of the store and of each replica. A timer renews the meters of the replicas every few seconds, since replicas
  * come and go.
  */
 @Singleton
@@ -31,27 +35,31 @@ public class StoreGauges {
     private static final long RENEW_S = 5;
 
     private final Replicas replicas;
-    private final MultiGauge revisions;
-    private final MultiGauge lags;
-    private final MultiGauge leads;
-    private final MultiGauge hasLeader;
+    private final MeterRegistry registry;
+    private final IntegrityLoop integrity;
+    /** The meters of the replicas that ran at the last renewal. */
+    private final Map<Replica, List<Meter>> metersOfReplicas = new HashMap<>();
+
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("gauges").factory());
 
     @Inject
-    StoreGauges(MeterRegistry registry, Replicas replicas, StoreNode node) {
+    StoreGauges(MeterRegistry registry, Replicas replicas, StoreNode node, IntegrityLoop integrity, Access access) {
         this.replicas = replicas;
-        revisions = MultiGauge.builder("ashlar_shard_revision")
-                .description("Revision of the shard that readers of this replica see")
+        this.registry = registry;
+        this.integrity = integrity;
+        Gauge.builder("ashlar_build_info", () -> 1)
+                .description("Always 1; the label has the version of this process")
+                .tag("version", StoreNode.version())
                 .register(registry);
-        lags = MultiGauge.builder("ashlar_shard_lag_entries")
-                .description("Committed entries that this replica has not applied")
+        certificate(registry, access, "tls.crt", Certificates::certificateExpiry);
+        certificate(registry, access, "ca.crt", Certificates::caExpiry);
+        Gauge.builder("ashlar_data_bytes", node, StoreNode::dataBytes)
+                .description(
+                        "Size of the data directory, with the space that the log has reserved; measured once a minute")
                 .register(registry);
-        leads = MultiGauge.builder("ashlar_shard_leads")
-                .description("1 when this replica leads its shard")
-                .register(registry);
-        hasLeader = MultiGauge.builder("ashlar_shard_has_leader")
-                .description("1 when this replica knows a leader of its shard")
+        Gauge.builder("ashlar_disk_capacity_bytes", node, StoreNode::diskCapacityBytes)
+                .description("Size of the disk with the data")
                 .register(registry);
         Gauge.builder("ashlar_disk_free_bytes", node, StoreNode::diskFreeBytes)
                 .description("Free space of the disk with the data")
@@ -101,20 +109,79 @@ public class StoreGauges {
 
     private void renew() {
         List<Replica> all = replicas.all();
-        List<MultiGauge.Row<?>> revision = new ArrayList<>();
-        List<MultiGauge.Row<?>> lag = new ArrayList<>();
-        List<MultiGauge.Row<?>> lead = new ArrayList<>();
-        List<MultiGauge.Row<?>> leader = new ArrayList<>();
-        for (Replica replica : all) {
-            Tags tags = Tags.of("shard", Integer.toString(replica.shard()));
-            revision.add(MultiGauge.Row.of(tags, replica.kv().revision()));
-            lag.add(MultiGauge.Row.of(tags, replica.lagEntries()));
-            lead.add(MultiGauge.Row.of(tags, replica.leads() ? 1 : 0));
-            leader.add(MultiGauge.Row.of(tags, replica.leaderNode().isEmpty() ? 0 : 1));
+        metersOfReplicas.entrySet().removeIf(old -> {
+            boolean gone = !all.contains(old.getKey());
+            if (gone) {
+                old.getValue().forEach(registry::remove);
+            }
+            return gone;
+        });
+        all.forEach(replica -> metersOfReplicas.computeIfAbsent(replica, this::register));
+    }
+
+    private List<Meter> register(Replica replica) {
+        return List.of(
+                gauge(
+                        replica,
+                        "ashlar_shard_revision",
+                        "Revision of the shard that readers of this replica see",
+                        of -> of.kv().revision()),
+                gauge(
+                        replica,
+                        "ashlar_shard_lag_entries",
+                        "Committed entries that this replica has not applied",
+                        Replica::lagEntries),
+                gauge(replica, "ashlar_shard_leads", "1 when this replica leads its shard", of -> of.leads() ? 1 : 0),
+                gauge(
+                        replica,
+                        "ashlar_shard_has_leader",
+                        "1 when this replica knows a leader of its shard",
+                        of -> of.leaderNode().isEmpty() ? 0 : 1),
+                gauge(replica, "ashlar_shard_term", "Raft term of this replica", of -> of.group()
+                        .status()
+                        .term()),
+                gauge(
+                        replica,
+                        "ashlar_shard_data_bytes",
+                        "Size of the flushed files of this replica",
+                        StoreGauges::fileBytes),
+                gauge(
+                        replica,
+                        "ashlar_shard_keys",
+                        "Keys of /v1/kv at the last comparison of replicas; NaN before the first",
+                        of -> integrity
+                                .keyCounts(of.shard())
+                                .map(keys -> (double) keys.items())
+                                .orElse(Double.NaN)),
+                FunctionCounter.builder("ashlar_shard_leader_changes", replica, of -> of.group()
+                                .leaderChanges())
+                        .description("New leaders that this replica has seen, the first one included")
+                        .tag("shard", Integer.toString(replica.shard()))
+                        .register(registry));
+    }
+
+    private Meter gauge(Replica replica, String name, String description, ToDoubleFunction<Replica> value) {
+        return Gauge.builder(name, replica, value)
+                .description(description)
+                .tag("shard", Integer.toString(replica.shard()))
+                .register(registry);
+    }
+
+    private static double fileBytes(Replica replica) {
+        try {
+            return replica.kv().fileBytes();
+        } catch (IOException closed) {
+            return Double.NaN;
         }
-        revisions.register(revision, true);
-        lags.register(lag, true);
-        leads.register(lead, true);
-        hasLeader.register(leader, true);
+    }
+
+    private static void certificate(
+            MeterRegistry registry, Access access, String file, ToDoubleFunction<Certificates> expiry) {
+        Gauge.builder(
+                        "ashlar_certificate_expiry_timestamp_seconds",
+                        () -> access.certificates().map(expiry::applyAsDouble).orElse(Double.NaN))
+                .description("When the certificate or the newest CA in use expires; NaN without TLS")
+                .tag("file", file)
+                .register(registry);
     }
 }

@@ -37,6 +37,7 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.membership.StoreStats;
 import dev.ashlar.store.replica.ReplicaStorage;
 import dev.ashlar.store.replica.Replicas;
+import dev.ashlar.store.replica.SyncLatency;
 
 /**
  * Life cycle of the store process.
@@ -70,6 +71,7 @@ public class StoreNode {
     private final OwnStop ownStop;
     private final EtcdPort etcd;
     private final RecentLoad load;
+    private final SyncLatency syncs;
     private volatile boolean draining;
     private volatile int exitCode;
     private volatile DataDirectory directory;
@@ -90,7 +92,9 @@ public class StoreNode {
             Access access,
             OwnStop ownStop,
             EtcdPort etcd,
-            RecentLoad load) {
+            RecentLoad load,
+            SyncLatency syncs) {
+        this.syncs = syncs;
         this.load = load;
         this.config = config;
         this.memory = memory;
@@ -237,6 +241,7 @@ public class StoreNode {
                                 .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format()))),
                 response.logPosition(),
                 response.soleVoters());
+        replicas.onSync(syncs::record);
         LOG.infof("%d replicas started", replicas.all().size());
     }
 
@@ -277,15 +282,25 @@ public class StoreNode {
                 .forEach(replica -> alarms.add("no_room_for_snapshot:" + replica.shard()));
         replicas.problems().forEach((shard, problem) -> alarms.add("replica_unusable:" + shard));
         replicas.damaged().keySet().forEach(shard -> alarms.add("replica_damaged:" + shard));
-        DataDirectory open = directory;
-        long bytes = open == null ? 0 : open.bytes();
         return new StoreStats(
                 draining ? StoreState.DRAINING : StoreState.UP,
                 List.copyOf(alarms),
-                bytes,
+                dataBytes(),
                 diskFreeBytes(),
                 readiness.readiness(),
                 load.now());
+    }
+
+    /** Size of the files in the data directory, measured within the last minute. */
+    long dataBytes() {
+        DataDirectory open = directory;
+        return open == null ? 0 : open.bytes();
+    }
+
+    /** Size of the file system with the data, in bytes; 0 when it is unknown. */
+    long diskCapacityBytes() {
+        DataDirectory open = directory;
+        return open == null ? 0 : open.path().toFile().getTotalSpace();
     }
 
     /** Free space of the disk with the data, in bytes; 0 when it is unknown. */
@@ -305,7 +320,7 @@ public class StoreNode {
         return ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class);
     }
 
-    private static String version() {
+    static String version() {
         return ConfigProvider.getConfig()
                 .getOptionalValue("quarkus.application.version", String.class)
                 .orElse("0");

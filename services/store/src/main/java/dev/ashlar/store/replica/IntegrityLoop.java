@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.kv.KeyCounts;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.kv.VerifyCommand;
 
@@ -45,6 +47,7 @@ public class IntegrityLoop {
     private final StoreConfig config;
     private final VerifySchedule schedule;
     private final Map<Integer, Long> reportedDamage = new HashMap<>();
+    private final Map<Integer, KeyCounts> keyCounts = new ConcurrentHashMap<>();
     private final ScheduledExecutorService checkTimer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("integrity").factory());
     private final ScheduledExecutorService verifyTimer = Executors.newSingleThreadScheduledExecutor(
@@ -68,6 +71,11 @@ public class IntegrityLoop {
     void stop() {
         checkTimer.shutdownNow();
         verifyTimer.shutdownNow();
+    }
+
+    /** The keys of a shard at the last verification of its replica here; empty before the first one. */
+    public Optional<KeyCounts> keyCounts(int shard) {
+        return Optional.ofNullable(keyCounts.get(shard));
     }
 
     private void checkReplicas() {
@@ -119,7 +127,9 @@ public class IntegrityLoop {
     private void verify(Replica replica, KvView view) {
         schedule.began(replica.shard(), System.nanoTime());
         try (view) {
-            StateChecksum sum = view.checksum(new Pace(config.verifyBytesPerSecond()));
+            KeyCounts keys = new KeyCounts();
+            StateChecksum sum = view.checksum(new Pace(config.verifyBytesPerSecond()), keys);
+            keyCounts.put(replica.shard(), keys);
             replicas.verified(new ReplicaCheck(
                     replica.shard(),
                     replica.local().replicaId(),

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import jakarta.inject.Singleton;
@@ -113,6 +114,11 @@ public class Replicas {
     /** Health of the engine; empty while there is no engine. */
     public Optional<Pulse> pulse() {
         return Optional.ofNullable(host).map(RaftHost::pulse);
+    }
+
+    /** See {@link RaftHost#onSync}. To be called after {@link #start}. */
+    public void onSync(LongConsumer listener) {
+        Optional.ofNullable(host).ifPresent(running -> running.onSync(listener));
     }
 
     /** Reason why the engine stopped; empty when it did not. */

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
@@ -216,5 +217,10 @@ public final class Keyspaces {
                 write(next);
             }
         }
+    }
+
+    /** Each key that exists has exactly one row of a shard for which this returns the number of its keyspace. */
+    public static OptionalInt keyspaceOfKeyRow(byte[] row) {
+        return Rows.keyspaceOfNewest(row);
     }
 }

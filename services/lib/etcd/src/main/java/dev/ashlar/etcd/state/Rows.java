@@ -3,6 +3,7 @@ package dev.ashlar.etcd.state;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.OptionalInt;
 
 import com.google.protobuf.ByteString;
 
@@ -148,6 +149,13 @@ final class Rows {
             }
         }
         return escaped.toByteArray();
+    }
+
+    /** The keyspace of a row of {@link #NEWEST}; empty for any other row of the shard. */
+    static OptionalInt keyspaceOfNewest(byte[] row) {
+        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == NEWEST
+                ? OptionalInt.of(ByteBuffer.wrap(row).getInt(1))
+                : OptionalInt.empty();
     }
 
     /** The key in a row of {@link #NEWEST}. */

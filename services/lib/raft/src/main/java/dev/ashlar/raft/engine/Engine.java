@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 import org.slf4j.Logger;
@@ -81,6 +82,7 @@ final class Engine {
     private final RecentMaximum recentSyncs;
 
     private long nowNanos;
+    private volatile LongConsumer syncListener = nanos -> {};
     private long syncNumber = 1;
     private boolean syncing;
     /** Start of the running sync, on {@link #awakeClock}. */
@@ -135,6 +137,10 @@ final class Engine {
                 TimeUnit.NANOSECONDS.toMillis(watch.longestNanos(now)),
                 TimeUnit.NANOSECONDS.toMillis(syncs.at(now)),
                 recentSyncs.at(now) >= slowSyncNanos);
+    }
+
+    void onSync(LongConsumer listener) {
+        syncListener = listener;
     }
 
     // ---- engine thread
@@ -268,6 +274,7 @@ final class Engine {
 
     private void synced(long sealed, Optional<IOException> failure, List<Runnable> completions) {
         noteSync();
+        syncListener.accept(syncingForNanos());
         syncing = false;
         if (failure.isPresent()) {
             // After a failed sync the content of the disk is unknown, and a second sync may report success wrongly.

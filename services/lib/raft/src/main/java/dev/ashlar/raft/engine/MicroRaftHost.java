@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
 
 import io.vertx.core.Vertx;
 import org.slf4j.Logger;
@@ -235,6 +236,11 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     @Override
     public Pulse pulse() {
         return engine.pulse(timing.electionTimeoutNanos());
+    }
+
+    @Override
+    public void onSync(LongConsumer listener) {
+        engine.onSync(listener);
     }
 
     /** Size of the log segments on the disk, in bytes. */

@@ -158,6 +158,11 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     }
 
     @Override
+    public long leaderChanges() {
+        return status.leaderChanges();
+    }
+
+    @Override
     public boolean leaseValid() {
         return answersReads(engine.clockNanos());
     }

@@ -3,6 +3,7 @@ package dev.ashlar.raft.engine;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.microraft.impl.state.RaftState;
 import org.slf4j.Logger;
@@ -37,6 +38,11 @@ final class StatusBoard {
 
     private volatile GroupStatus status;
 
+    /** The newest term whose leader this replica has learned. A term has at most one leader. */
+    private int ledTerm;
+
+    private final AtomicLong leaderChanges = new AtomicLong();
+
     /** @param leadershipLost runs before a status shows that this replica is no longer the leader */
     StatusBoard(int group, Member local, long appliedIndex, Runnable leadershipLost) {
         this.leadershipLost = leadershipLost;
@@ -60,6 +66,10 @@ final class StatusBoard {
         return status;
     }
 
+    long leaderChanges() {
+        return leaderChanges.get();
+    }
+
     /** Records the commit index of a leader's message. Those entries stay committed, whoever leads. */
     void leaderCommitted(long commitIndex) {
         leaderCommitIndex = Math.max(leaderCommitIndex, commitIndex);
@@ -78,7 +88,10 @@ final class StatusBoard {
         if (role != GroupStatus.Role.LEADER && status.role() == GroupStatus.Role.LEADER) {
             leadershipLost.run();
         }
-        if (changed && raft.leader() != null && raft.term() != status.term()) {
+        // A replica mostly learns a new term first, by a request for its vote, and the leader in a later turn.
+        if (raft.leader() != null && raft.term() != ledTerm) {
+            ledTerm = raft.term();
+            leaderChanges.incrementAndGet();
             LOG.info("group {}: {} leads in term {}", status.groupId(), Endpoint.memberOf(raft.leader()), raft.term());
         }
         if (!changed && !now && nowNanos - publishedNanos < PERIOD_NANOS && publishedNanos != NEVER) {

@@ -1,6 +1,7 @@
 package dev.ashlar.raft.state;
 
 import java.util.Arrays;
+import java.util.function.Consumer;
 
 import org.rocksdb.RocksIterator;
 
@@ -9,13 +10,15 @@ final class ChecksumWalk {
     private static final int PART_BYTES = 1 << 20;
 
     private final byte[] appliedRow;
+    private final Consumer<byte[]> rowKeys;
     private long hash;
     private long entries;
     private long index;
     private byte[] next = {};
     private boolean finished;
 
-    ChecksumWalk(byte[] appliedRow) {
+    ChecksumWalk(byte[] appliedRow, Consumer<byte[]> rowKeys) {
+        this.rowKeys = rowKeys;
         this.appliedRow = appliedRow;
     }
 
@@ -53,5 +56,6 @@ final class ChecksumWalk {
         }
         hash = Hash64.of(Hash64.of(hash, key, 0, key.length), value, 0, value.length);
         entries++;
+        rowKeys.accept(key);
     }
 }

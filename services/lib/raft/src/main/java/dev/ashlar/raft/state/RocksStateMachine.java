@@ -343,7 +343,13 @@ public abstract class RocksStateMachine implements StateMachine {
      * @param pace receives the number of bytes after each part, and may wait in order to limit the rate
      */
     protected final StateChecksum checksum(StateView view, LongConsumer pace) throws IOException {
-        ChecksumWalk progress = new ChecksumWalk(StateFormat.APPLIED);
+        return checksum(view, pace, key -> {});
+    }
+
+    /** As {@link #checksum(StateView, LongConsumer)}, and passes the key of each row to {@code rowKeys}. */
+    protected final StateChecksum checksum(StateView view, LongConsumer pace, Consumer<byte[]> rowKeys)
+            throws IOException {
+        ChecksumWalk progress = new ChecksumWalk(StateFormat.APPLIED, rowKeys);
         while (!progress.finished()) {
             pace.accept(walk(view, progress::part));
         }

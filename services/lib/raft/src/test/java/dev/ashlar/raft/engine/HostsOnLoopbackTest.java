@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 import io.vertx.core.Vertx;
 import org.awaitility.Awaitility;
@@ -98,6 +99,38 @@ class HostsOnLoopbackTest {
             all.addAll(states[0][group].applied());
         }
         assertThat(all).containsAll(acknowledged);
+    }
+
+    @Test
+    void everyReplicaCountsANewLeaderAndEveryHostReportsItsSyncs() throws Exception {
+        write(10);
+        int to = (leader(0) + 1) % 3;
+        long[] before = new long[3];
+        AtomicLongArray syncNanos = new AtomicLongArray(3);
+        for (int i = 0; i < 3; i++) {
+            int host = i;
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .until(() -> groups[host][0].status().leader().isPresent());
+            before[host] = groups[host][0].leaderChanges();
+            hosts[host].onSync(nanos -> syncNanos.addAndGet(host, nanos));
+        }
+
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .ignoreException(ExecutionException.class)
+                .untilAsserted(() ->
+                        groups[leader(0)][0].transferLeadership(members.get(to)).get(30, TimeUnit.SECONDS));
+
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+            for (int host = 0; host < 3; host++) {
+                ReplicatedGroup group = groups[host][0];
+                assertThat(group.leaderChanges())
+                        .isGreaterThan(before[host])
+                        .isLessThanOrEqualTo(group.status().term());
+                assertThat(syncNanos.get(host)).isPositive();
+            }
+        });
     }
 
     @Test

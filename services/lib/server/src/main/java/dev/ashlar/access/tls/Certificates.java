@@ -68,7 +68,7 @@ public final class Certificates implements AutoCloseable {
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("certificates").factory());
     private volatile Optional<ClientAuthorities> clients = Optional.empty();
-    private Pem current;
+    private volatile Pem current;
     private String lastProblem = "";
 
     private Certificates(Path directory, Pem first) throws IOException {
@@ -129,6 +129,16 @@ public final class Certificates implements AutoCloseable {
         ClientAuthorities opened = new ClientAuthorities(authorities, trust);
         options.setClientAuth(ClientAuth.REQUEST).setTrustOptions(TrustOptions.wrap(opened.trust()));
         clients = Optional.of(opened);
+    }
+
+    /** When the certificate in use or one of its chain expires, in seconds since 1970. */
+    public double certificateExpiry() {
+        return Pem.expiries(current.certificate()).asDoubleStream().min().orElse(Double.NaN);
+    }
+
+    /** When the last CA in use expires, in seconds since 1970. During a rotation the old one may expire without harm. */
+    public double caExpiry() {
+        return Pem.expiries(current.authority()).asDoubleStream().max().orElse(Double.NaN);
     }
 
     @Override

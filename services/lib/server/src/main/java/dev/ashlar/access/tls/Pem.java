@@ -13,6 +13,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -48,6 +49,17 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         return Arrays.equals(certificate, other.certificate)
                 && Arrays.equals(key, other.key)
                 && Arrays.equals(authority, other.authority);
+    }
+
+    /** The ends of validity of the certificates in a file, in seconds since 1970. */
+    static LongStream expiries(byte[] file) {
+        try {
+            return CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(file)).stream()
+                    .mapToLong(each ->
+                            ((X509Certificate) each).getNotAfter().toInstant().getEpochSecond());
+        } catch (GeneralSecurityException unreadable) {
+            return LongStream.empty();
+        }
     }
 
     /** What shows the certificate. Fails when the key is not that of the certificate: the files are being replaced. */

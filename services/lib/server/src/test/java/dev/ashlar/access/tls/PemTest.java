@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,6 +54,20 @@ class PemTest {
         assertThatThrownBy(() -> Pem.read(directory).trust())
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("ca.crt");
+    }
+
+    @Test
+    void expiriesAreThoseOfTheFilesInUse() throws Exception {
+        Pem pem = Pem.read(directory);
+        X509Certificate ca = pem.trust().getAcceptedIssuers()[0];
+        X509Certificate own = pem.keys().getCertificateChain(pem.keys().getServerAliases("EC", null)[0])[0];
+
+        try (Certificates certificates = Certificates.open(directory)) {
+            assertThat(certificates.caExpiry())
+                    .isEqualTo((double) ca.getNotAfter().toInstant().getEpochSecond());
+            assertThat(certificates.certificateExpiry())
+                    .isEqualTo((double) own.getNotAfter().toInstant().getEpochSecond());
+        }
     }
 
     private static void make(Path to, String rotate) throws Exception {

@@ -1,0 +1,32 @@
+package dev.ashlar.store.kv;
+
+import java.util.HashMap;
+import java.util.Map;
+
+import dev.ashlar.etcd.state.Keyspaces;
+
+/**
+ * Numbers of keys in a shard. No row holds them, so they are counted while a checksum reads all rows. One thread counts, and
+ * publishes the object afterwards.
+ */
+public final class KeyCounts {
+    private final Map<Integer, Long> byKeyspace = new HashMap<>();
+    private long items;
+
+    void add(byte[] row) {
+        if (row[0] == Rows.DATA) {
+            items++;
+        }
+        Keyspaces.keyspaceOfKeyRow(row).ifPresent(number -> byKeyspace.merge(number, 1L, Long::sum));
+    }
+
+    /** Keys of {@code /v1/kv}. */
+    public long items() {
+        return items;
+    }
+
+    /** Keys of a keyspace of etcd's API. */
+    public long ofKeyspace(int number) {
+        return byKeyspace.getOrDefault(number, 0L);
+    }
+}
