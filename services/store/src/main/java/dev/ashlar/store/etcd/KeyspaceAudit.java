@@ -66,7 +66,8 @@ class KeyspaceAudit {
     /** The sender of a call. {@code auth} has the users of the keyspace, and is empty on a store without a replica. */
     Actor actor(Caller caller, Optional<AuthRow> auth) {
         if (!access.isOn()) {
-            Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), caller.sinceMs()));
+            // Each use renews a login, so the expiry in its token does not count.
+Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), 0));
             return new Actor("", user.orElse(""), caller.address());
         }
         String name = caller.token().isEmpty()
@@ -133,7 +134,7 @@ class KeyspaceAudit {
     }
 
     private static boolean isUnknown(Throwable failure) {
-        return !(failure instanceof EtcdException refused) || refused.error() == EtcdError.TIMEOUT;
+        return !(failure instanceof EtcdException refused) || refused.error() == EtcdError.TIMEOUT || refused.error() == EtcdError.DEADLINE_EXCEEDED || refused.error() == EtcdError.CANCELED;
     }
 
     // ---- Range deletions
