@@ -81,11 +81,41 @@ spec:
             summary: 'Shard {{ $labels.shard }} on {{ $labels.pod }} is far behind its leader'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarRequestsFail
-          expr: 'sum by (namespace) (rate(ashlar_requests_total{outcome=~"unavailable|unknown|error"}[5m])) / sum by (namespace) (rate(ashlar_requests_total[5m])) > 0.01'
+          # by API, so that a busy one does not hide the failures of the other
+          expr: 'sum by (namespace, api) (rate(ashlar_requests_total{outcome=~"unavailable|unknown|error"}[5m])) / sum by (namespace, api) (rate(ashlar_requests_total[5m])) > 0.01'
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'More than one request in a hundred fails'
+            summary: 'More than one request in a hundred fails (API: {{ $labels.api }})'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarWritesSlow
+          expr: 'histogram_quantile(0.99, sum by (namespace, api, le) (rate(ashlar_request_latency_seconds_bucket{kind=~"put|delete|txn"}[5m]))) > 1'
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: 'More than one write in a hundred takes over a second (API: {{ $labels.api }})'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarLeaderChangesOften
+          # a rollout moves a leader about twice for each store
+          expr: 'max by (namespace, shard) (increase(ashlar_shard_leader_changes_total[15m])) > 10'
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: 'Shard {{ $labels.shard }} has had more than ten leaders in 15 minutes'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarStopHeld
+          expr: 'max by (namespace) (ashlar_stops_held) > 0'
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: 'A store has waited five minutes for the permission to stop; after nine it stops without'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarCertificateExpires
+          expr: 'min by (namespace, file) (ashlar_certificate_expiry_timestamp_seconds) < time() + 7 * 86400'
+          for: 1h
+          labels: {severity: warning}
+          annotations:
+            summary: '{{ $labels.file }} expires within a week; then the processes refuse each other'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarKeyspaceFull
           expr: 'max by (namespace) (ashlar_keyspaces_full) > 0'
@@ -101,4 +131,12 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: 'No backup for two days'
+            runbook: docs/operations/backup.md
+        - alert: AshlarBackupMissing
+          # for a cluster without the CronJob, of which AshlarBackupOld knows nothing
+          expr: 'max by (namespace) (ashlar_backup_last_timestamp_seconds) < time() - 2 * 86400 unless on (namespace) kube_cronjob_created{cronjob="backup"}'
+          for: 24h
+          labels: {severity: warning}
+          annotations:
+            summary: 'No backup is scheduled, and nobody has taken one lately'
             runbook: docs/operations/backup.md

@@ -8,6 +8,11 @@ const listeners = new Set();
 let seen = null;
 /** What a finalize would do now, in the words of the coordinators; empty when this person may not ask. */
 let format = '';
+/** The event of the last backup: null when there is none, undefined before the first search. */
+let backup;
+let searchedTo = 0;
+const EVENTS_A_PAGE = 1000;
+const EVENTS_KEPT = 10_000;
 const NEWEST = /nothing to do$/;
 
 /** Asks for the state as long as the page is open and waits for no token, and shows its health in the title. */
@@ -38,6 +43,26 @@ export function showCluster(part) {
   listeners.add(draw);
   draw();
   askFormat();
+  findBackup().catch(() => {});
+}
+
+/** Searches the events that are new since the last search, from the newest page to the oldest. */
+async function findBackup() {
+  const { newest } = await json('/v1/events?limit=1');
+  const oldest = Math.max(searchedTo, newest - EVENTS_KEPT);
+  let found;
+  for (let end = newest; end > oldest && !found; end -= EVENTS_A_PAGE) {
+    const { events } = await json(`/v1/events?after=${Math.max(oldest, end - EVENTS_A_PAGE)}&limit=${EVENTS_A_PAGE}`);
+    found = events.findLast(event => event.kind === 'backup_sent');
+  }
+  backup = found ?? backup ?? null;
+  searchedTo = newest;
+}
+
+function lastBackup() {
+  if (backup === undefined) return '';
+  return backup ? `Last backup: ${new Date(backup.at_ms).toLocaleString()}, ${backup.reason}.`
+    : el('span', { className: 'state down' }, 'No backup is recorded in the events.');
 }
 
 async function askFormat() {
@@ -58,10 +83,11 @@ function sections(view) {
     table(['Coordinator', 'Address', 'Role'], view.coordinators.map(each =>
       [each.name, each.http_address, each.leader ? 'leads' : each.silent ? 'does not answer' : 'follows'])),
     el('h2', {}, 'Data format'),
-    el('p', {}, format ? `This cluster has ${format}. ` : '', 'A new or upgraded cluster keeps an older format, so that the release before can still ',
+    el('p', {}, format ? `This cluster has ${format}. ` : '', 'An upgraded cluster keeps an older format, so that the release before can still ',
       'run it. The newest one brings etcd\'s API, and revisions that go on after a restore.'),
     button('Finalize…', () => finalize().then(askFormat), { id: 'finalize', hidden: NEWEST.test(format) }),
     el('h2', {}, 'Backup'),
+    el('p', { id: 'last-backup' }, lastBackup()),
     el('p', {}, 'The command ', el('code', {}, 'ashlar backup FILE'), ' saves all keys while the cluster serves; ',
       el('code', {}, 'ashlar restore FILE'), ' brings them back.'),
     el('p', { className: 'soft' }, `Cluster ${view.cluster_id}, map ${view.map_epoch}, seen by ${view.source}`),

@@ -400,7 +400,12 @@ public enum Method {
         return Optional.ofNullable(BY_PATH.get(path));
     }
 
-    public By by() {
+    /** The name in gRPC, such as {@code etcdserverpb.KV/Put}. */
+public String grpcName() {
+return name;
+}
+
+public By by() {
         return by;
     }
 

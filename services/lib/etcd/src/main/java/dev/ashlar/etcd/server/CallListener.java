@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import dev.ashlar.etcd.call.Backend;
 import java.util.Optional;
 
 import dev.ashlar.etcd.state.EtcdError;
@@ -18,4 +19,9 @@ public interface CallListener {
      * @param error empty for success; {@link EtcdError#CANCELED} when the client has gone
      */
     void ended(Call call, Optional<EtcdError> error, long elapsedNanos);
+
+/** What was recorded for a keyspace, in Prometheus' text format: the body of {@code /metrics}. */
+default String metrics(Backend keyspace) {
+return "";
+}
 }

@@ -51,6 +51,20 @@ class DashboardTest extends Dashboard {
     }
 
     @Test
+    void lastBackupIsShown() throws Exception {
+        browser.load(page);
+        browser.awaitText("No backup is recorded");
+
+        URI backup = URI.create(cluster.stores().getFirst().ports().url() + "/v1/backup");
+        http.send(HttpRequest.newBuilder(backup).build(), BodyHandlers.discarding());
+        browser.load(page + "#/events");
+        browser.awaitText("backup sent");
+
+        browser.load(page + "#/");
+        browser.awaitText("Last backup: ");
+    }
+
+    @Test
     void keyspacesAreListedWithTheirLimits() throws Exception {
         URI team = URI.create(cluster.stores().getFirst().ports().url()
                 + "/v1/keyspaces/team-a?quota_bytes=1048576&requests_per_s=500");
