@@ -1,22 +1,21 @@
 package dev.ashlar.store.etcd;
 
-import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
-import dev.ashlar.etcd.proto.AuthRow;
-import io.vertx.core.Vertx;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
+import io.vertx.core.Vertx;
 
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
@@ -29,6 +28,7 @@ import dev.ashlar.store.http.RequestMetrics;
 import dev.ashlar.store.http.RequestMetrics.Kind;
 import dev.ashlar.store.http.RequestMetrics.MethodMeters;
 import dev.ashlar.store.http.RequestMetrics.Outcome;
+import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /** Records each call of etcd's API in the metrics, the audit trail and the access log. On event loops. */
 @Singleton
@@ -41,23 +41,29 @@ class CallRecorder implements CallListener {
 
     private static final long FORGET_EVERY_MS = 600_000;
 
-private final Vertx vertx;
-private final LocalKeyspaces local;
-private final KeyspaceAudit audit;
+    private final Vertx vertx;
+    private final LocalKeyspaces local;
+    private final KeyspaceAudit audit;
     private final AccessLog accessLog;
     private final EtcdMetricsPage page;
     private final MethodMeters[] byMethod;
     private final MethodMeters unserved;
-private final Map<Backend, GrpcStats> byKeyspace = new ConcurrentHashMap<>();
+    private final Map<Backend, GrpcStats> byKeyspace = new ConcurrentHashMap<>();
 
     /** The senders of changes of users in flight. Such a change may end the login by which its sender is known. */
     private final Map<Call, Actor> actors = new ConcurrentHashMap<>();
 
     @Inject
-    CallRecorder(Vertx vertx, LocalKeyspaces local, RequestMetrics metrics, KeyspaceAudit audit, AccessLog accessLog, EtcdMetricsPage page) {
+    CallRecorder(
+            Vertx vertx,
+            LocalKeyspaces local,
+            RequestMetrics metrics,
+            KeyspaceAudit audit,
+            AccessLog accessLog,
+            EtcdMetricsPage page) {
         this.vertx = vertx;
-this.local = local;
-this.audit = audit;
+        this.local = local;
+        this.audit = audit;
         this.accessLog = accessLog;
         this.page = page;
         this.byMethod = Arrays.stream(Method.values())
@@ -71,7 +77,8 @@ this.audit = audit;
         Arrays.stream(Method.values())
                 .filter(method -> kind(method).isShort())
                 .forEach(method -> byMethod[method.ordinal()].startAtZero());
-vertx.setPeriodic(FORGET_EVERY_MS, timer -> byKeyspace.keySet().removeIf(keyspace -> keyspace.problem().equals(Optional.of(EtcdError.NO_KEYSPACE))));
+        vertx.setPeriodic(FORGET_EVERY_MS, timer -> byKeyspace.keySet().removeIf(keyspace -> keyspace.problem()
+                .equals(Optional.of(EtcdError.NO_KEYSPACE))));
     }
 
     static Kind kind(Method method) {
@@ -160,19 +167,19 @@ vertx.setPeriodic(FORGET_EVERY_MS, timer -> byKeyspace.keySet().removeIf(keyspac
             byMethod[method.ordinal()].record(outcome, nanos, kind(method).isShort());
         }
         if (call.keyspace().isPresent()) {
-stats(call.keyspace().orElseThrow()).ended(method, error, nanos);
+            stats(call.keyspace().orElseThrow()).ended(method, error, nanos);
         }
         return outcome;
     }
 
     @Override
     public String metrics(Backend keyspace) {
-return page.of((EtcdBackend) keyspace, stats(keyspace));
-}
+        return page.of((EtcdBackend) keyspace, stats(keyspace));
+    }
 
-private GrpcStats stats(Backend keyspace) {
-return byKeyspace.computeIfAbsent(keyspace, first -> new GrpcStats());
-}
+    private GrpcStats stats(Backend keyspace) {
+        return byKeyspace.computeIfAbsent(keyspace, first -> new GrpcStats());
+    }
 
     private static Optional<EtcdBackend> keyspace(Call call) {
         return call.keyspace().map(EtcdBackend.class::cast);
@@ -180,10 +187,14 @@ return byKeyspace.computeIfAbsent(keyspace, first -> new GrpcStats());
 
     private Actor actor(Call call) {
         return audit.actor(call.caller(), keyspace(call).flatMap(keyspace -> users(keyspace.name())));
-}
+    }
 
-private Optional<AuthRow> users(String keyspace) {
-return local.replica().map(replica -> replica.kv().keyspaces()).flatMap(all -> Optional.ofNullable(all.byName().get(keyspace)).flatMap(entry -> all.get(entry.getNumber()))).map(Seen::auth);
+    private Optional<AuthRow> users(String keyspace) {
+        return local.replica()
+                .map(replica -> replica.kv().keyspaces())
+                .flatMap(all ->
+                        Optional.ofNullable(all.byName().get(keyspace)).flatMap(entry -> all.get(entry.getNumber())))
+                .map(Seen::auth);
     }
 
     private static KeySpan keys(Message request) {

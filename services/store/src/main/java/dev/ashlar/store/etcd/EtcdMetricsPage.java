@@ -2,11 +2,11 @@ package dev.ashlar.store.etcd;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 
 import io.micrometer.core.instrument.distribution.CountAtBucket;
 import io.micrometer.core.instrument.distribution.HistogramSnapshot;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -71,11 +71,14 @@ class EtcdMetricsPage {
 
     private void writeSize(PrometheusText page, Replica replica, KeyspaceEntry entry) {
         replica.kv().keyspaces().get(entry.getNumber()).ifPresent(seen -> {
-            page.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the keyspace, as its quota counts it", seen.bytes());
-            page.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "The same: nothing needs defragmentation", seen.bytes());
+            page.gauge(
+                    "etcd_mvcc_db_total_size_in_bytes", "Size of the keyspace, as its quota counts it", seen.bytes());
+            page.gauge(
+                    "etcd_mvcc_db_total_size_in_use_in_bytes", "The same: nothing needs defragmentation", seen.bytes());
         });
         if (entry.getQuotaBytes() > 0) {
-            page.gauge("etcd_server_quota_backend_bytes", "Quota of the keyspace, if it has one", entry.getQuotaBytes());
+            page.gauge(
+                    "etcd_server_quota_backend_bytes", "Quota of the keyspace, if it has one", entry.getQuotaBytes());
         }
         integrity
                 .keyCounts(replica.shard())

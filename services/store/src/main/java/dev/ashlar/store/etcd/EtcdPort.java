@@ -20,7 +20,6 @@ import dev.ashlar.access.filter.Origins;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Origin;
-import dev.ashlar.etcd.server.CallListener;
 import dev.ashlar.etcd.server.EtcdServer;
 import dev.ashlar.store.config.StoreConfig;
 
@@ -37,6 +36,7 @@ public class EtcdPort {
     private final DeclaredKeyspaces declared;
     private final KeysJoin join;
     private final KeyspaceMetrics metrics;
+    private final CallRecorder recorder;
     private Optional<EtcdServer> server = Optional.empty();
 
     @Inject
@@ -47,7 +47,8 @@ public class EtcdPort {
             EtcdBackends backends,
             DeclaredKeyspaces declared,
             KeysJoin join,
-            KeyspaceMetrics metrics) {
+            KeyspaceMetrics metrics,
+            CallRecorder recorder) {
         this.vertx = vertx;
         this.config = config;
         this.access = access;
@@ -55,6 +56,7 @@ public class EtcdPort {
         this.declared = declared;
         this.join = join;
         this.metrics = metrics;
+        this.recorder = recorder;
     }
 
     /**
@@ -78,8 +80,7 @@ public class EtcdPort {
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {
             int loops = ConfigProvider.getConfig().getValue("quarkus.vertx.event-loops-pool-size", Integer.class);
-            EtcdServer.Settings settings =
-                    new EtcdServer.Settings(config.etcdProgressMs(), loops, origins(), CallListener.NONE);
+            EtcdServer.Settings settings = new EtcdServer.Settings(config.etcdProgressMs(), loops, origins(), recorder);
             server = Optional.of(EtcdServer.open(vertx, options, backends, settings)
                     .toCompletionStage()
                     .toCompletableFuture()
@@ -87,6 +88,7 @@ public class EtcdPort {
             backends.start();
             declared.start();
             metrics.start();
+            recorder.start();
             LOG.infof("etcd's API is on port %d", config.etcdPort());
         } catch (ExecutionException | TimeoutException failed) {
             throw new StartRefusedException("ASHLAR_ETCD_PORT: cannot open port " + config.etcdPort() + ": "

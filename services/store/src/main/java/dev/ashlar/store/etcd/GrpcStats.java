@@ -51,7 +51,7 @@ final class GrpcStats {
     private final AtomicReferenceArray<Counts> byMethod = new AtomicReferenceArray<>(METHODS.size());
 
     static String codeName(int number) {
-return CODES.get(number);
+        return CODES.get(number);
     }
 
     static int codeNumber(Optional<EtcdError> error) {

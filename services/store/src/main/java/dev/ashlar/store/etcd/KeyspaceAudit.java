@@ -67,7 +67,7 @@ class KeyspaceAudit {
     Actor actor(Caller caller, Optional<AuthRow> auth) {
         if (!access.isOn()) {
             // Each use renews a login, so the expiry in its token does not count.
-Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), 0));
+            Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), 0));
             return new Actor("", user.orElse(""), caller.address());
         }
         String name = caller.token().isEmpty()
@@ -134,7 +134,10 @@ Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(
     }
 
     private static boolean isUnknown(Throwable failure) {
-        return !(failure instanceof EtcdException refused) || refused.error() == EtcdError.TIMEOUT || refused.error() == EtcdError.DEADLINE_EXCEEDED || refused.error() == EtcdError.CANCELED;
+        return !(failure instanceof EtcdException refused)
+                || refused.error() == EtcdError.TIMEOUT
+                || refused.error() == EtcdError.DEADLINE_EXCEEDED
+                || refused.error() == EtcdError.CANCELED;
     }
 
     // ---- Range deletions

@@ -43,7 +43,8 @@ class CallRecorderTest {
     @ParameterizedTest
     @EnumSource(EtcdError.Code.class)
     void everyCodeHasTheNameThatEtcdsAlertsUse(EtcdError.Code code) {
-        assertThat(GrpcStats.codeName(code.number())).isEqualToIgnoringCase(code.name().replace("_", ""));
+        assertThat(GrpcStats.codeName(code.number()))
+                .isEqualToIgnoringCase(code.name().replace("_", ""));
     }
 
     @Test

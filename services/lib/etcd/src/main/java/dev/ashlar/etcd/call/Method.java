@@ -401,11 +401,11 @@ public enum Method {
     }
 
     /** The name in gRPC, such as {@code etcdserverpb.KV/Put}. */
-public String grpcName() {
-return name;
-}
+    public String grpcName() {
+        return name;
+    }
 
-public By by() {
+    public By by() {
         return by;
     }
 

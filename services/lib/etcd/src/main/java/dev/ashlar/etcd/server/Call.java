@@ -49,6 +49,7 @@ public final class Call {
 
     private long deadline = NO_TIMER;
     private boolean isWorking;
+    private byte[] result;
     /** How the call has ended for its client; null before. */
     private Optional<EtcdError> outcome;
 
@@ -86,6 +87,11 @@ public final class Call {
     /** The request of a unary call, once it is parsed. */
     public Optional<Message> request() {
         return Optional.ofNullable(onlyRequest);
+    }
+
+    /** The encoded response of a unary call that has succeeded. */
+    public Optional<byte[]> response() {
+        return Optional.ofNullable(result);
     }
 
     /** Checks the head of the request, and starts the deadline. Returns false when that has ended the call. */
@@ -163,6 +169,7 @@ public final class Call {
     }
 
     private void worked(AsyncResult<byte[]> response) {
+        result = response.result();
         isWorking = false;
         if (isOver()) {
             report(response.succeeded() ? Optional.empty() : outcome);

@@ -1,8 +1,8 @@
 package dev.ashlar.etcd.server;
 
-import dev.ashlar.etcd.call.Backend;
 import java.util.Optional;
 
+import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.state.EtcdError;
 
 /** Receiver of the begin and the end of every call on etcd's port, by gRPC or JSON. Runs on the event loop of the call. */
@@ -20,8 +20,8 @@ public interface CallListener {
      */
     void ended(Call call, Optional<EtcdError> error, long elapsedNanos);
 
-/** What was recorded for a keyspace, in Prometheus' text format: the body of {@code /metrics}. */
-default String metrics(Backend keyspace) {
-return "";
-}
+    /** What was recorded for a keyspace, in Prometheus' text format: the body of {@code /metrics}. */
+    default String metrics(Backend keyspace) {
+        return "";
+    }
 }

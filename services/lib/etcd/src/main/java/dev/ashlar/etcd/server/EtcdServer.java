@@ -17,6 +17,7 @@ import io.vertx.core.http.HttpServerOptions;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
+import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Http2Stream;
@@ -120,6 +121,11 @@ public final class EtcdServer {
             Optional<Method> method = Method.at(request.path());
             if (method.isPresent()) {
                 call(request, new JsonCodec(vertx, request, method.get(), settings.origins()));
+            } else if (request.path().equals(MetricsPage.PATH)) {
+                Caller caller = Callers.of(request, request.gone());
+                held(request, backends.forPublicCall(caller))
+                        .onSuccess(backend -> MetricsPage.handle(request, caller, backend, settings.listener()))
+                        .onFailure(cause -> Refusals.send(request, Refusals.exceptionOf(cause)));
             } else {
                 held(request, backends.forPublicCall(Callers.of(request, request.gone())))
                         .onSuccess(backend -> new Pages(backend).handle(request))

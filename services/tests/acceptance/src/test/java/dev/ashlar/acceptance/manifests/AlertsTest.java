@@ -1,11 +1,11 @@
 package dev.ashlar.acceptance.manifests;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import org.junit.jupiter.api.Assumptions;
@@ -69,54 +69,62 @@ class AlertsTest {
     }
 
     /** 9 of 10 calls of etcd's API fail, while the HTTP API has a thousand times as many requests. */
-@ParameterizedTest
-@CsvSource({"unavailable, 1", "unknown, 1", "canceled, 0", "refused, 0"})
-void failuresOfOneApiAreNotHiddenByTheOther(String outcome, int alerts) throws Exception {
-assertFires("AshlarRequestsFail", alerts, "1m", "12m", """
+    @ParameterizedTest
+    @CsvSource({"unavailable, 1", "unknown, 1", "canceled, 0", "refused, 0"})
+    void failuresOfOneApiAreNotHiddenByTheOther(String outcome, int alerts) throws Exception {
+        assertFires("AshlarRequestsFail", alerts, "1m", "12m", """
                   - {series: 'ashlar_requests_total{namespace="n", api="http", outcome="ok"}', values: '0+10000x15'}
                   - {series: 'ashlar_requests_total{namespace="n", api="etcd", outcome="ok"}', values: '0+1x15'}
                   - {series: 'ashlar_requests_total{namespace="n", api="etcd", outcome="%s"}', values: '0+9x15'}
                 """.formatted(outcome));
-}
+    }
 
-@ParameterizedTest
-@CsvSource({"put, 1", "lock, 0"})
-void writesAreSlowButLocksMayWait(String kind, int alerts) throws Exception {
-assertFires("AshlarWritesSlow", alerts, "1m", "18m", """
+    @ParameterizedTest
+    @CsvSource({"put, 1", "lock, 0"})
+    void writesAreSlowButLocksMayWait(String kind, int alerts) throws Exception {
+        assertFires("AshlarWritesSlow", alerts, "1m", "18m", """
                   - {series: 'ashlar_request_latency_seconds_bucket{kind="%1$s", le="1.0"}', values: '0+90x20'}
                   - {series: 'ashlar_request_latency_seconds_bucket{kind="%1$s", le="5.0"}', values: '0+100x20'}
                   - {series: 'ashlar_request_latency_seconds_bucket{kind="%1$s", le="+Inf"}', values: '0+100x20'}
                 """.formatted(kind));
-}
+    }
 
-/** Time begins in 1970, and a series has one value an interval. */
-@ParameterizedTest
-@CsvSource({
-"AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x30,     1m,  25m, 1",
-"AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x6 6x24, 1m,  14m, 0",
-"AshlarStopHeld,           ashlar_stops_held,                           1x9,        1m,  6m,  1",
-"AshlarStopHeld,           ashlar_stops_held,                           1x3 0x6,    1m,  6m,  0",
-"AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, 86400x9,    30m, 2h,  1",
-"AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, 999999x9,   30m, 2h,  0",
-"AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, NaN NaN NaN NaN NaN, 30m, 2h, 0",
-"AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0x200,      30m, 80h, 1",
-"AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0+1800x200, 30m, 80h, 0",
-})
-void alertOfOneSeries(String alert, String metric, String values, String interval, String at, int alerts) throws Exception {
-assertFires(alert, alerts, interval, at, "  - {series: '%s{namespace=\"n\"}', values: '%s'}\n".formatted(metric, values));
-}
+    /** Time begins in 1970, and a series has one value an interval. */
+    @ParameterizedTest
+    @CsvSource({
+        "AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x30,     1m,  25m, 1",
+        "AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x6 6x24, 1m,  14m, 0",
+        "AshlarStopHeld,           ashlar_stops_held,                           1x9,        1m,  6m,  1",
+        "AshlarStopHeld,           ashlar_stops_held,                           1x3 0x6,    1m,  6m,  0",
+        "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, 86400x9,    30m, 2h,  1",
+        "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, 999999x9,   30m, 2h,  0",
+        "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, NaN NaN NaN NaN NaN, 30m, 2h, 0",
+        "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0x200,      30m, 80h, 1",
+        "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0+1800x200, 30m, 80h, 0",
+    })
+    void alertOfOneSeries(String alert, String metric, String values, String interval, String at, int alerts)
+            throws Exception {
+        assertFires(
+                alert,
+                alerts,
+                interval,
+                at,
+                "  - {series: '%s{namespace=\"n\"}', values: '%s'}\n".formatted(metric, values));
+    }
 
-@Test
-void everyPanelShowsOneNamespace() throws IOException {
-ObjectMapper yaml = new ObjectMapper(new YAMLFactory());
-Path file = ManifestDriftTest.repositoryRoot().resolve("gitops/components/monitoring/dashboard.yaml");
-JsonNode dashboard = new ObjectMapper().readTree(yaml.readTree(file.toFile()).at("/data/ashlar.json").asText());
+    @Test
+    void everyPanelShowsOneNamespace() throws IOException {
+        ObjectMapper yaml = new ObjectMapper(new YAMLFactory());
+        Path file = ManifestDriftTest.repositoryRoot().resolve("gitops/components/monitoring/dashboard.yaml");
+        JsonNode dashboard = new ObjectMapper()
+                .readTree(yaml.readTree(file.toFile()).at("/data/ashlar.json").asText());
 
-assertThat(dashboard.at("/templating/list").findValuesAsText("name")).contains("namespace");
-assertThat(dashboard.findValuesAsText("expr")).isNotEmpty().allSatisfy(query -> assertThat(query).doesNotContainPattern("ashlar_\\w++(?!\\{namespace=\"\\$namespace\")"));
-}
+        assertThat(dashboard.at("/templating/list").findValuesAsText("name")).contains("namespace");
+        assertThat(dashboard.findValuesAsText("expr")).isNotEmpty().allSatisfy(query -> assertThat(query)
+                .doesNotContainPattern("ashlar_\\w++(?!\\{namespace=\"\\$namespace\")"));
+    }
 
-private void assertFires(String alert, int count, String interval, String at, String series) throws Exception {
+    private void assertFires(String alert, int count, String interval, String at, String series) throws Exception {
         ObjectMapper yaml = new ObjectMapper(new YAMLFactory());
         Path alerts = ManifestDriftTest.repositoryRoot().resolve("gitops/components/monitoring/alerts.yaml");
         yaml.writeValue(

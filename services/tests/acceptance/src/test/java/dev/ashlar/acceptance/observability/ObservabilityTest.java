@@ -120,7 +120,10 @@ class ObservabilityTest {
         put("alice", "app/a");
 
         api("alice", "DELETE", "/v1/kv?prefix=web/");
-        etcd("alice", "kv/deleterange", "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64("app/"), base64("app0")));
+        etcd(
+                "alice",
+                "kv/deleterange",
+                "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64("app/"), base64("app0")));
 
         String line = "audit=range_deleted token=alice client=127.0.0.1 keyspace=default ";
         awaitLog(line + "prefix=web/ deleted=1");
@@ -157,7 +160,8 @@ class ObservabilityTest {
                         "etcd_debugging_mvcc_current_revision 3",
                         "grpc_server_handled_total{grpc_code=\"OK\",grpc_method=\"Put\","
                                 + "grpc_service=\"etcdserverpb.KV\",grpc_type=\"unary\"} 2")
-                .anyMatch(line -> line.matches("etcd_disk_wal_fsync_duration_seconds_bucket\\{le=\"8.192\"} [1-9]\\d*"));
+                .anyMatch(
+                        line -> line.matches("etcd_disk_wal_fsync_duration_seconds_bucket\\{le=\"8.192\"} [1-9]\\d*"));
         assertThat(etcdMetrics("shop")).contains("etcd_server_has_leader").doesNotContain("grpc_method=\"Put\"");
         assertThat(etcdMetrics("alice")).contains("etcd_server_has_leader").doesNotContain("quota_backend_bytes");
         assertThat(send("nobody", "GET", etcdUrl("/metrics"), "").statusCode()).isEqualTo(401);
@@ -181,8 +185,11 @@ class ObservabilityTest {
             Files.writeString(file, refreshed);
             page = refreshed;
         }
-        assertThat(page).as("run this test with -Dashlar.metrics.write=true, and commit").isEqualTo(refreshed);
-        Set<String> inCode = names("\"(ashlar_[a-z_]+)\"", "services/store/src/main/java", "services/coordinator/src/main/java");
+        assertThat(page)
+                .as("run this test with -Dashlar.metrics.write=true, and commit")
+                .isEqualTo(refreshed);
+        Set<String> inCode =
+                names("\"(ashlar_[a-z_]+)\"", "services/store/src/main/java", "services/coordinator/src/main/java");
         assertThat(inCode).hasSizeGreaterThan(40).allMatch(name -> refreshed.contains("* `" + name));
         assertThat(names("\\b(ashlar_[a-z_]+?)(?:_bucket)?\\b", "gitops/components/monitoring"))
                 .as("metrics in alerts and panels")
@@ -195,7 +202,10 @@ class ObservabilityTest {
         for (String directory : directories) {
             try (Stream<Path> files = Files.walk(LocalCluster.home().resolve(directory))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    Pattern.compile(pattern).matcher(Files.readString(file)).results().forEach(name -> names.add(name.group(1)));
+                    Pattern.compile(pattern)
+                            .matcher(Files.readString(file))
+                            .results()
+                            .forEach(name -> names.add(name.group(1)));
                 }
             }
         }
@@ -224,7 +234,8 @@ class ObservabilityTest {
     }
 
     private static String events() {
-        return send("root", "GET", coordinator.ports().url() + "/v1/events?limit=1000", "").body();
+        return send("root", "GET", coordinator.ports().url() + "/v1/events?limit=1000", "")
+                .body();
     }
 
     private static HttpResponse<String> api(String caller, String method, String path) {
