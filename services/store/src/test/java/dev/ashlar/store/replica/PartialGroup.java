@@ -55,6 +55,11 @@ public interface PartialGroup extends ReplicatedGroup {
     }
 
     @Override
+    default long leaderChanges() {
+        return 0;
+    }
+
+    @Override
     default boolean lacksDiskSpace() {
         return false;
     }
