@@ -31,7 +31,7 @@ final class MetricsReference {
     private static String list(String scrape) {
         return HELP.matcher(scrape)
                 .results()
-                .filter(help -> !help.group(1).endsWith("_seconds_max"))
+                .filter(help -> !help.group(1).endsWith("_max"))
                 .map(help -> wrapped(item(scrape, help)))
                 .sorted()
                 .collect(Collectors.joining());
