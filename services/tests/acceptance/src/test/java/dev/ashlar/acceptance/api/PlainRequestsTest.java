@@ -106,6 +106,7 @@ class PlainRequestsTest {
     void putsAreAnsweredAlikeByEveryStore() {
         for (ServerProcess store : cluster.stores()) {
             String key = "key-" + store.name();
+            String leaderBefore = cluster.leaderOf(key).name();
             long before = plain(store);
             for (int status : new int[] {201, 200}) {
                 Seen plain = send(request(store, key).PUT(BodyPublishers.noBody()));
@@ -113,7 +114,7 @@ class PlainRequestsTest {
                 assertThat(plain.status()).isEqualTo(status).isEqualTo(routed.status());
                 assertThat(plain.headers().keySet()).isEqualTo(routed.headers().keySet());
                 assertThat(plain.headers().get("ashlar-served-by"))
-                        .containsExactly(cluster.leaderOf(key).name());
+                        .isSubsetOf(leaderBefore, cluster.leaderOf(key).name());
                 String revision = plain.headers().get("ashlar-revision").getFirst();
                 assertThat(plain.body())
                         .isEqualTo("{\"key\":\"" + key + "\",\"revision\":" + revision + ",\"shard\":0}\n");

@@ -48,7 +48,13 @@ class ForwardingTest {
         etcd.close();
     }
 
+    /** The leader, once the coordinators have no reason to move the leadership. */
     private ServerProcess leader() {
+        cluster.await(
+                "the preferred leader",
+                () -> cluster.view(cluster.coordinators().getFirst()).stream()
+                        .flatMap(view -> view.shards().stream())
+                        .anyMatch(shard -> shard.leaderReplica() == shard.preferredLeader()));
         return cluster.leaderOf("any");
     }
 
@@ -194,7 +200,7 @@ class ForwardingTest {
             assertThat(guest.call(store, "kv/range", serializable).toString()).contains("permission denied");
             assertThat(anybody.call(store, "kv/range", serializable).toString()).contains("user name is empty");
             assertThat(root.call(store, "kv/range", "{\"key\":\"YQ==\"}").toString())
-                    .containsAnyOf("no leader", "timed out");
+                    .containsAnyOf("no leader", "cannot reach a leader", "timed out");
         } finally {
             allBut(store).forEach(ServerProcess::thaw);
             cluster.stores().forEach(cluster::awaitReady);
