@@ -71,6 +71,6 @@ class CallRecorderTest {
                         "grpc_server_handling_seconds_bucket{" + put + ",le=\"10\"} 1",
                         "grpc_server_handling_seconds_bucket{" + put + ",le=\"+Inf\"} 2",
                         "grpc_server_handling_seconds_sum{" + put + "} 20.005")
-                .noneMatch(line -> line.contains("Range"));
+                .noneMatch(line -> line.contains("grpc_method=\"Range\""));
     }
 }
