@@ -12,7 +12,7 @@ export async function showKeyspaces(part) {
   const list = el('div', { id: 'keyspaces' }, el('p', { className: 'soft' }, 'reading…'));
   part.append(el('h2', {}, 'Keyspaces'),
     el('p', {}, 'Each keyspace is an etcd of its own, for one team or program. Clients of etcd choose it by the first part of the host name: ',
-      code('http://team-a.ashlar:2379'), ' is the keyspace team-a. Other names of the cluster mean ', code('default'), '.'),
+      code('http://team-a.ashlar.svc:2379'), ' is the keyspace team-a. Other names of the cluster mean ', code('default'), '.'),
     search, list,
     el('p', { className: 'soft' }, 'Add one, or change its limits: ', code('ashlar keyspace create team-a --quota 2GiB --rate 500'), '. Where the cluster is ',
       'kept in git: ', code('make keyspace NAME=team-a QUOTA=2GiB RATE=500'), ', then commit and push.'));

@@ -28,7 +28,7 @@ public final class KeyspaceCommand implements Command {
         return new Syntax("keyspace", "List, create or delete the keyspaces of etcd's API.")
                 .description(
                         "Each keyspace is an etcd of its own. Clients choose it by the first part of the host name, as in"
-                                + " http://team-a.ashlar:2379.")
+                                + " http://team-a.ashlar.svc:2379.")
                 .argument("ACTION", "ls, create or delete.")
                 .optional("NAME", "Of a-z, 0-9 and '-'.")
                 .option("--quota", "SIZE", "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit.")
