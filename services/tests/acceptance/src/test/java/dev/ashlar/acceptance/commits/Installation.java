@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 record Installation(Path folder) {
     /** A new repository with the manifests and scripts of this checkout. */
     static Installation create(Path directory) throws Exception {
+        Programs.require("kubectl");
         Installation made = new Installation(directory.resolve("clone"));
         ok(directory, "git", "init", "-q", "-b", "main", "clone");
         Programs.identify(made.folder);

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Assumptions;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs git and the repository's scripts, and edits copies of its files. */
@@ -51,6 +53,14 @@ public final class Programs {
         Process process = builder.start();
         process.getOutputStream().close();
         return process;
+    }
+
+    /** Skips the test, loudly, when a program is not installed. CI fails on a skipped test. */
+    public static void require(String program) throws Exception {
+        if (run(ROOT, Map.of(), "sh", "-c", "command -v \"$0\"", program).code() != 0) {
+            System.err.println("SKIPPED: no " + program + " on the PATH");
+            Assumptions.abort("no " + program);
+        }
     }
 
     static void identify(Path repository) throws Exception {

@@ -18,6 +18,7 @@ public record Rendering(List<JsonNode> objects) {
     private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
 
     public static Rendering kustomize(Path overlay) throws Exception {
+        Programs.require("kubectl");
         return of(List.of("kubectl", "kustomize", overlay.toString()));
     }
 

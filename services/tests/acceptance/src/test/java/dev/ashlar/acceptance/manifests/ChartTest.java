@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +29,6 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The Helm chart renders the same objects as the overlays. Needs Helm: the variable {@code HELM}, or the PATH. */
-@Tag("programs")
 class ChartTest {
     private static final String HELM = System.getenv().getOrDefault("HELM", "helm");
 
@@ -41,6 +39,7 @@ class ChartTest {
 
     @BeforeEach
     void copyManifests() throws Exception {
+        Programs.require(HELM);
         Programs.copy(ROOT.resolve("gitops"), directory.resolve("gitops"));
         Programs.copy(ROOT.resolve("bin"), directory.resolve("bin"));
         ok(directory, "bin/first-version", Programs.VERSION);
