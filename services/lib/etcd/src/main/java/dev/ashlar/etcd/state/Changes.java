@@ -14,7 +14,7 @@ import dev.ashlar.etcd.proto.Event;
  */
 public record Changes(List<Event> events, long to, int nextChange, long compacted) {
     /** Heap for the objects of a parsed event, beside its keys and values. */
-    static final int EVENT_OVERHEAD_BYTES = 200;
+    static final long EVENT_OVERHEAD_BYTES = 200;
 
     /**
      * The page that ends before a change, or before the revision of that change if it has an earlier one.

@@ -13,7 +13,7 @@ import dev.ashlar.etcd.state.KeyRange;
 final class Watcher {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     /** Heap for the objects of a watch, beside its keys. */
-    private static final int OVERHEAD_BYTES = 400;
+    private static final long OVERHEAD_BYTES = 400;
 
     /** The request without its filters and unknown fields, whose number has no limit. */
     private final WatchCreateRequest request;

@@ -7,6 +7,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -60,6 +61,41 @@ class EtcdApiTest {
             leader.start();
             etcd.cluster().awaitReady(leader);
             assertThat(etcd.getOnceLed(leader, "key")).isEqualTo("after the kill");
+            onlyAWatchThatRequiresALeaderEndsWithoutOne(etcd, other);
+        }
+    }
+
+    private static void onlyAWatchThatRequiresALeaderEndsWithoutOne(EtcdCluster etcd, ServerProcess store)
+            throws Exception {
+        List<ServerProcess> others =
+                etcd.cluster().stores().stream().filter(one -> one != store).toList();
+        HttpRequest strict = HttpRequest.newBuilder(URI.create(EtcdCluster.url(store) + "/v3/watch"))
+                .header("Grpc-Metadata-hasleader", "true")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"YQ==\"}}"))
+                .build();
+        long before = etcd.put(store, "key", "before the freeze");
+        try (Stream<JsonNode> plain = etcd.watch(store, before + 1)) {
+            HttpClient client = HttpClient.newHttpClient();
+            others.forEach(ServerProcess::freeze);
+            try {
+                assertThat(client.sendAsync(strict, HttpResponse.BodyHandlers.ofString())
+                                .get(2, TimeUnit.MINUTES)
+                                .body())
+                        .contains("etcdserver: no leader");
+            } finally {
+                others.forEach(ServerProcess::thaw);
+                client.shutdownNow();
+            }
+
+            etcd.cluster().await("a put", () -> etcd.call(store, "kv/put", "{\"key\":\"YQ==\"}")
+                    .has("header"));
+
+            assertThat(plain.skip(1)
+                            .findFirst()
+                            .orElseThrow()
+                            .at("/events/0/kv/key")
+                            .asText())
+                    .isEqualTo("YQ==");
         }
     }
 
