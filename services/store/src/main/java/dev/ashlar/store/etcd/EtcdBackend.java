@@ -222,6 +222,11 @@ final class EtcdBackend implements Backend {
         });
     }
 
+    @Override
+    public boolean knowsRights() {
+        return permissions.areNeeded() || (local.wasSettled() && seen().isPresent());
+    }
+
     private Future<Void> applied(StatusResponse position) {
         return local.replica().isPresent() ? local.applied(position.getRaftAppliedIndex()) : Future.succeededFuture();
     }

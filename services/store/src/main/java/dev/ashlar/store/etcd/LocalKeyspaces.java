@@ -43,6 +43,8 @@ class LocalKeyspaces {
     private final LeaderSilence silence = new LeaderSilence();
 
     private volatile Replica heard;
+    /** The last replica that was seen settled. */
+    private volatile Replica settled;
 
     /** Who waits for changes of one keyspace. */
     private static final class Listeners {
@@ -83,9 +85,16 @@ class LocalKeyspaces {
 
     /** Whether there is a replica that has lately had everything the leader had. */
     boolean isSettled() {
-        return replica()
-                .filter(replica -> replica.group().stalenessMs() < STALE_MS)
-                .isPresent();
+        Optional<Replica> fresh = replica().filter(replica -> replica.group().stalenessMs() < STALE_MS);
+        if (fresh.isPresent() && fresh.get() != settled) {
+            settled = fresh.get();
+        }
+        return fresh.isPresent();
+    }
+
+    /** Whether the present replica has been settled at any time. */
+    boolean wasSettled() {
+        return isSettled() || replica().filter(replica -> replica == settled).isPresent();
     }
 
     /** Kept by whoever asks the leader while the replica is not settled. */

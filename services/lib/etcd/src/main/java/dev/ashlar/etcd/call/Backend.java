@@ -70,6 +70,9 @@ public interface Backend {
         return caughtUp();
     }
 
+    /** Whether {@link #permit} can judge a watch without a leader. A new, empty replica knows no users, and permits all. */
+    boolean knowsRights();
+
     /** The changes of the keyspace, at least up to {@link #revision()}. */
     ChangePages changes();
 

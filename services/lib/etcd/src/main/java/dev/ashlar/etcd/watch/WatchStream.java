@@ -23,7 +23,7 @@ import dev.ashlar.etcd.state.EtcdException;
  *
  * <ol>
  *   <li>A watch begins when this store has everything that was acknowledged before, whichever store acknowledged it. Without a
- *       leader it begins at the revision of this store, as in etcd.
+ *       leader it begins at the revision of this store, as in etcd, if this store knows who may watch.
  *   <li>The changes of one revision are never split, unless the client permits fragments.
  *   <li>A client resumes after the last progress notification. So a notification is never below an event that was sent, never
  *       above one that was not, and never before the start of a watch.
@@ -219,7 +219,7 @@ public final class WatchStream {
         isConfirming = true;
         backend.readyToWatch().onComplete(revision -> {
             isConfirming = false;
-            if (revision.succeeded() || (errorOf(revision.cause()) == EtcdError.NO_LEADER && backend.revision() > 0)) {
+            if (revision.succeeded() || mayGoOnAlone(revision.cause())) {
                 newest = Math.max(newest, revision.succeeded() ? revision.result() : backend.revision());
                 confirmed = waiting;
                 proceed();
@@ -227,6 +227,10 @@ public final class WatchStream {
                 failUnlessTransient(revision.cause());
             }
         });
+    }
+
+    private boolean mayGoOnAlone(Throwable cause) {
+        return errorOf(cause) == EtcdError.NO_LEADER && backend.revision() > 0 && backend.knowsRights();
     }
 
     private void handle(WatchRequests.Request request) {

@@ -61,6 +61,7 @@ final class MemoryBackend implements Backend {
     private volatile boolean hasMajority = true;
 
     private volatile boolean hasLeader = true;
+    private volatile boolean knowsRights = true;
     private volatile long shownRevisionMax = Long.MAX_VALUE;
     private volatile CompletableFuture<Void> readsWaitFor = CompletableFuture.completedFuture(null);
 
@@ -222,6 +223,15 @@ final class MemoryBackend implements Backend {
                 return keyspace.changes(query);
             }
         });
+    }
+
+    @Override
+    public boolean knowsRights() {
+        return knowsRights;
+    }
+
+    void knowsRights(boolean value) {
+        knowsRights = value;
     }
 
     void hasLeader(boolean value) {

@@ -139,6 +139,26 @@ class WatchesTest {
         assertThat(next(stream).getEventsCount()).isEqualTo(1);
     }
 
+    @Test
+    void aStoreThatKnowsNoRightsCreatesNoWatchWithoutALeader() throws Exception {
+        backend.put("k/secret", "2");
+        Stream stream = watch(WatchCreateRequest.newBuilder().setKey(copyFromUtf8("other")));
+        backend.knowsRights(false);
+        backend.hasLeader(false);
+        long before = budget.reserved(Resource.SESSION_BYTES);
+        stream.send(create(prefix().setStartRevision(1)));
+        PortClient.await("the request to arrive", () -> budget.reserved(Resource.SESSION_BYTES) > before);
+        int checks = backend.problemChecks();
+        PortClient.await("another attempt", () -> backend.problemChecks() > checks);
+        assertThat(backend.load().watches()).isEqualTo(1);
+
+        backend.knowsRights(true);
+        backend.hasLeader(true);
+
+        assertThat(next(stream).getCreated()).isTrue();
+        assertThat(next(stream).getEventsCount()).isEqualTo(1);
+    }
+
     // ---- Requests
 
     @Test
