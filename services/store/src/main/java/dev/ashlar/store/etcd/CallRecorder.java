@@ -9,7 +9,6 @@ import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.access.audit.Actor;
@@ -132,14 +131,13 @@ class CallRecorder implements CallListener {
     public void ended(Call call, Optional<EtcdError> error, long nanos) {
         Outcome outcome = measure(call, error, nanos);
         Actor known = actors.isEmpty() ? null : actors.remove(call);
-        if (call.request().filter(KeyspaceAudit::concerns).isPresent()) {
+        if (call.request().filter(KeyspaceAudit::concerns).isPresent()
+                && call.result().isPresent()) {
             audit.follow(
                     keyspace(call).orElseThrow().name(),
                     call.request().orElseThrow(),
                     known == null ? actor(call) : known,
-                    error.isEmpty()
-                            ? Future.succeededFuture(call.response().orElseThrow())
-                            : Future.failedFuture(error.get().exception()));
+                    call.result().orElseThrow());
         }
         if (accessLog.isOn()) {
             AccessLog.Request logged = new AccessLog.Request(

@@ -49,7 +49,7 @@ public final class Call {
 
     private long deadline = NO_TIMER;
     private boolean isWorking;
-    private byte[] result;
+    private Future<byte[]> result;
     /** How the call has ended for its client; null before. */
     private Optional<EtcdError> outcome;
 
@@ -89,8 +89,8 @@ public final class Call {
         return Optional.ofNullable(onlyRequest);
     }
 
-    /** The encoded response of a unary call that has succeeded. */
-    public Optional<byte[]> response() {
+    /** What the work of a unary call came to, even if its client has given up before. Empty when no work has begun. */
+    public Optional<Future<byte[]>> result() {
         return Optional.ofNullable(result);
     }
 
@@ -169,7 +169,6 @@ public final class Call {
     }
 
     private void worked(AsyncResult<byte[]> response) {
-        result = response.result();
         isWorking = false;
         if (isOver()) {
             report(response.succeeded() ? Optional.empty() : outcome);
@@ -203,6 +202,7 @@ public final class Call {
             }
             onlyRequest = request;
             Future<byte[]> response = service.answer(method, request, caller);
+            result = response;
             isWorking = true;
             response.onComplete(Call.this::worked);
         }
