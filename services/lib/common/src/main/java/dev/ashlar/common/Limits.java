@@ -134,6 +134,9 @@ public final class Limits {
      */
     public static final long WATCH_UNSENT_BYTES_MAX = 64L << 20;
 
+    /** Leases of one keyspace of etcd's API. The leader refuses further grants. */
+    public static final int LEASES_MAX = 100_000;
+
     /** The owner of a lock, in bytes. Beyond it: {@code invalid_argument}. */
     public static final int LOCK_OWNER_BYTES_MAX = 256;
 

@@ -97,7 +97,7 @@ public interface StoreConfig {
     int valueBytesMax();
 
     /**
-     * Limit for values that are being received, on all connections together, in bytes. Default: a share of the heap,
+     * Limit for request bodies and their parsed form, on both ports together, in bytes. Default: a share of the heap,
      * see {@link StoreMemory}.
      */
     OptionalLong bodyBytesInFlightMax();

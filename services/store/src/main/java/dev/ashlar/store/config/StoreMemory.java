@@ -7,6 +7,7 @@ import jakarta.inject.Singleton;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.ContainerMemory;
+import dev.ashlar.common.memory.Resource;
 
 /**
  * Memory budget of the store, so that a container is not killed for its memory use under load. A setting overrides the
@@ -16,12 +17,12 @@ import dev.ashlar.common.memory.ContainerMemory;
  *   <li>RocksDB works outside the heap. Its block cache and its write buffers each get a twelfth of the container's
  *       limit, or 64 MiB in a container without a limit.
  *   <li>Data on the heap gets shares of the heap, whose size the command line or the image fixes (40 % of the limit in
- *       our images): a quarter for values that are being received, a 64th for payloads of log entries. Few payloads are
+ *       our images): about half for the {@link Budget} of the clients, a 64th for payloads of log entries. Few payloads are
  *       enough, since a follower that is more than a moment behind is sent entries from the log on disk. Many would do
  *       harm: the garbage collector copies objects that live for seconds again and again, and ends in full collections
  *       of 60 to 180 ms.
- *   <li>Watch events that clients have not received yet wait in network buffers outside the heap. Their limit is an
- *       eighth of the heap's size.
+ *   <li>Watch events that clients have not received yet wait in network buffers outside the heap. They count as
+ *       responses, and have a limit of their own: an eighth of the heap's size.
  * </ol>
  *
  * <p>With the manifests' limit of 768 MiB, RocksDB gets 64 MiB twice and the heap 307 MiB. The rest is for code,
@@ -35,6 +36,9 @@ public class StoreMemory {
     private static final long ROCKSDB_MAX = 1024 * MIB;
     private static final long LOG_CACHE_MIN = 4 * MIB;
     private static final long LOG_CACHE_MAX = 64 * MIB;
+    /** The largest request of either API needs about half of this. */
+    private static final long BODIES_MIN = 8 * MIB;
+
     private static final long BODIES_MAX = 128 * MIB;
     private static final long WATCHES_MIN = 4 * MIB;
 
@@ -43,7 +47,6 @@ public class StoreMemory {
     private final long blockCacheBytes;
     private final long memtableBytes;
     private final long logCacheBytes;
-    private final long bodyBytesInFlightMax;
     private final long watchUnsentBytesMax;
     private final Budget budget;
 
@@ -61,14 +64,12 @@ public class StoreMemory {
         blockCacheBytes = config.blockCacheBytes().orElse(rocksDb);
         memtableBytes = config.memtableBytes().orElse(rocksDb);
         logCacheBytes = config.logCacheBytes().orElse(Math.clamp(heap / 64, LOG_CACHE_MIN, LOG_CACHE_MAX));
-        bodyBytesInFlightMax = config.bodyBytesInFlightMax()
-                .orElse(Math.max(config.valueBytesMax(), Math.clamp(heap / 4, MIB, BODIES_MAX)));
         watchUnsentBytesMax =
                 config.watchUnsentBytesMax().orElse(Math.clamp(heap / 8, WATCHES_MIN, Limits.WATCH_UNSENT_BYTES_MAX));
         Budget.Sizes shares = Budget.Sizes.ofHeap(heap);
         budget = new Budget(new Budget.Sizes(
                 shares.sessionBytes(),
-                config.bodyBytesInFlightMax().orElse(shares.requestBytes()),
+                Math.max(BODIES_MIN, config.bodyBytesInFlightMax().orElse(Math.min(shares.requestBytes(), BODIES_MAX))),
                 shares.responseBytes(),
                 config.concurrencyMax()));
     }
@@ -93,11 +94,6 @@ public class StoreMemory {
         return logCacheBytes;
     }
 
-    /** Limit for values that are being received, on all connections together, in bytes. */
-    public long bodyBytesInFlightMax() {
-        return bodyBytesInFlightMax;
-    }
-
     /** Limit for watch events that clients have not received yet, of all watches together, in bytes. */
     public long watchUnsentBytesMax() {
         return watchUnsentBytesMax;
@@ -108,7 +104,9 @@ public class StoreMemory {
         return "memory in MiB: container " + (containerBytes == 0 ? "without a limit" : containerBytes / MIB)
                 + ", heap "
                 + heapBytes / MIB + ", block cache " + blockCacheBytes / MIB + ", write buffers " + memtableBytes / MIB
-                + ", log cache " + logCacheBytes / MIB + ", values being received " + bodyBytesInFlightMax / MIB
+                + ", log cache " + logCacheBytes / MIB + ", requests " + budget.capacity(Resource.REQUEST_BYTES) / MIB
+                + ", responses " + budget.capacity(Resource.RESPONSE_BYTES) / MIB + ", sessions "
+                + budget.capacity(Resource.SESSION_BYTES) / MIB
                 + ", events not sent " + watchUnsentBytesMax / MIB;
     }
 }

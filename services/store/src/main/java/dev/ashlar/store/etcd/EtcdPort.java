@@ -18,10 +18,12 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.common.disk.StartRefusedException;
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Origin;
 import dev.ashlar.etcd.server.EtcdServer;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.config.StoreMemory;
 
 /** The port of etcd's API. It is open from the start of the store until its end. */
 @Singleton
@@ -31,6 +33,7 @@ public class EtcdPort {
 
     private final Vertx vertx;
     private final StoreConfig config;
+    private final Budget budget;
     private final Access access;
     private final EtcdBackends backends;
     private final DeclaredKeyspaces declared;
@@ -43,6 +46,7 @@ public class EtcdPort {
     EtcdPort(
             Vertx vertx,
             StoreConfig config,
+            StoreMemory memory,
             Access access,
             EtcdBackends backends,
             DeclaredKeyspaces declared,
@@ -51,6 +55,7 @@ public class EtcdPort {
             CallRecorder recorder) {
         this.vertx = vertx;
         this.config = config;
+        this.budget = memory.budget();
         this.access = access;
         this.backends = backends;
         this.declared = declared;
@@ -80,7 +85,8 @@ public class EtcdPort {
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {
             int loops = ConfigProvider.getConfig().getValue("quarkus.vertx.event-loops-pool-size", Integer.class);
-            EtcdServer.Settings settings = new EtcdServer.Settings(config.etcdProgressMs(), loops, origins(), recorder);
+            EtcdServer.Settings settings =
+                    new EtcdServer.Settings(config.etcdProgressMs(), loops, origins(), recorder, budget);
             server = Optional.of(EtcdServer.open(vertx, options, backends, settings)
                     .toCompletionStage()
                     .toCompletableFuture()

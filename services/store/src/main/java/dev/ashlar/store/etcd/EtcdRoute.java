@@ -184,7 +184,7 @@ class EtcdRoute {
                 call.getMethod(),
                 call.getKeyspace(),
                 call.getRequest().toByteArray(),
-                new Asker(call.getLogin(), call.getMember(), sender.isGone()));
+                new Asker(call.getLogin(), call.getMember(), sender.isGone(), true));
     }
 
     private Future<byte[]> answer(String name, int number, byte[] body, Asker asker) {

@@ -2,7 +2,6 @@ package dev.ashlar.store.etcd;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -14,6 +13,7 @@ import io.vertx.core.Vertx;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.LeaseRights;
 import dev.ashlar.etcd.access.UserGrants;
@@ -25,6 +25,7 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.ResponseHeader;
@@ -36,6 +37,7 @@ import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
@@ -53,13 +55,14 @@ import dev.ashlar.store.replica.Replicas;
  *       otherwise after a majority has confirmed it. A follower asks the leader how far it must be. So reads are
  *       linearizable, and users have the rights of now. A serializable read may see older keys and rights.
  *   <li>In a cluster without tokens the leader checks the login of the caller, for the requests of all stores.
+ *   <li>The memory of a response is reserved before it is read, or before its command enters the log: {@link ResponseMemory}.
  * </ol>
  */
 @Singleton
 class LeaderWork {
     private static final Logger LOG = Logger.getLogger(LeaderWork.class);
 
-    /** Large answers that are made at the same time, since each of them takes a share of the heap. */
+    /** Threads for reads that may take long. */
     private static final int LONG_READS_MAX = 2;
 
     private final Vertx vertx;
@@ -67,9 +70,14 @@ class LeaderWork {
     private final Replicas replicas;
     private final ThisStore store;
     private final Permissions permissions;
+    private final Budget budget;
+    private final LeaseLimit leases = new LeaseLimit(Limits.LEASES_MAX, System::nanoTime);
     private final Turns longReads;
     /** Checks of passwords, which take long on purpose. */
     private final Turns logins;
+
+    /** Keep-alives may wait for these reads, so they must not queue behind long ones. */
+    private final Turns leaseReads;
 
     private volatile boolean isDefaultNeeded;
 
@@ -77,6 +85,7 @@ class LeaderWork {
     LeaderWork(
             Vertx vertx,
             StoreConfig config,
+            StoreMemory memory,
             ClusterMap map,
             Replicas replicas,
             ThisStore store,
@@ -84,10 +93,12 @@ class LeaderWork {
         this.vertx = vertx;
         this.isDefaultNeeded = config.etcdPort() != 0;
         this.map = map;
+        this.budget = memory.budget();
         this.replicas = replicas;
         this.store = store;
         this.permissions = permissions;
         this.longReads = new Turns(vertx, "keyspace-reads-", LONG_READS_MAX);
+        this.leaseReads = new Turns(vertx, "keyspace-leases-", 1);
         this.logins = new Turns(vertx, "keyspace-logins-", 1);
     }
 
@@ -136,10 +147,9 @@ class LeaderWork {
                 .compose(permitted -> {
                     Optional<KeyspaceCommand.Builder> command = Work.command(request);
                     return command.isPresent()
-                            ? submit(replica, command.get().setKeyspace(number))
-                            : read(replica, number, request, asker.isGone());
-                })
-                .map(answer -> encoded(answer, asker));
+                            ? change(replica, command.get().setKeyspace(number), asker)
+                            : read(replica, number, request, asker);
+                });
     }
 
     private byte[] encoded(Applied answer, Asker asker) {
@@ -156,11 +166,7 @@ class LeaderWork {
         }
         return freshEnough(replica, number, request)
                 .compose(fresh -> permitted(replica, number, request, asker.login()))
-                .compose(permitted -> longReads.run(
-                        number,
-                        () -> readBlocking(replica, number, keyspace -> keyspace.until(asker.isGone())
-                                .part(request))))
-                .map(answer -> encoded(answer, asker));
+                .compose(permitted -> read(longReads, replica, number, asker, keyspace -> keyspace.part(request)));
     }
 
     /** Applies a command of a store, or of an administrator of the cluster, so that no login is needed. */
@@ -229,8 +235,29 @@ class LeaderWork {
         }
         Grants grants = UserGrants.permit(
                 keyspace.auth(), request, permissions.renewed(keyspace.auth(), login), System.currentTimeMillis());
-        return LeaseRights.check(grants, request, keys -> read(replica, number, keys, () -> false)
+        return LeaseRights.check(grants, request, keys -> leaseReads
+                .run(number, () -> readBlocking(replica, number, leases -> Work.read(leases, keys, replica.nowMs())))
                 .map(lease -> (LeaseTimeToLiveResponse) lease.answer()));
+    }
+
+    /** Admits a client's command, and submits it once the budget has room for its response. */
+    private Future<byte[]> change(Replica replica, KeyspaceCommand.Builder command, Asker asker) {
+        int number = command.getKeyspace();
+        if (command.hasLeaseGrant()) {
+            leases.admit(
+                    number,
+                    () -> longReads.run(
+                            number, () -> readBlocking(replica, number, all -> all.leaseCount(Limits.LEASES_MAX))));
+        }
+        try {
+            return ResponseMemory.ofCommand(
+                    budget.account(number),
+                    replica.kv().responseBytes(command.build()),
+                    !asker.isBatched(),
+                    () -> submit(replica, command).map(applied -> encoded(applied, asker)));
+        } catch (IOException unreadable) {
+            return Future.failedFuture(failure(unreadable));
+        }
     }
 
     private Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command) {
@@ -293,28 +320,51 @@ class LeaderWork {
         return confirmed.future();
     }
 
-    private Future<Applied> read(Replica replica, int number, Message request, BooleanSupplier isGone) {
+    private Future<byte[]> read(Replica replica, int number, Message request, Asker asker) {
         if (request instanceof RangeRequest range && range.getRangeEnd().isEmpty() && range.getRevision() <= 0) {
-            return readKey(replica, number, range);
+            return ResponseMemory.ofRead(budget.account(number), !asker.isBatched(), memory -> {
+                Applied found = readKey(replica, number, range);
+                ResponseMemory.fit(memory, found.answer().getSerializedSize());
+                return Future.succeededFuture(encoded(found, asker));
+            });
         }
-        Turns threads = request instanceof AuthenticateRequest ? logins : longReads;
-        return threads.run(
-                number,
-                () -> readBlocking(
-                        replica, number, keyspace -> Work.read(keyspace.until(isGone), request, replica.nowMs())));
+        Turns threads =
+                switch (request) {
+                    case AuthenticateRequest _ -> logins;
+                    case LeaseTimeToLiveRequest _ -> leaseReads;
+                    default -> longReads;
+                };
+        return read(threads, replica, number, asker, keyspace -> Work.read(keyspace, request, replica.nowMs()));
     }
 
-    private static Future<Applied> readKey(Replica replica, int number, RangeRequest request) {
+    private Future<byte[]> read(
+            Turns threads, Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
+        return ResponseMemory.ofRead(
+                budget.account(number),
+                !asker.isBatched(),
+                memory -> threads.run(number, () -> {
+                    if (asker.isGone().getAsBoolean()) {
+                        throw EtcdError.TIMEOUT.exception();
+                    }
+                    Applied found = readBlocking(
+                            replica,
+                            number,
+                            keyspace -> read.from(keyspace.until(asker.isGone()).within(memory)));
+                    byte[] response = encoded(found, asker);
+                    memory.resize(Math.min(memory.amount(), 2L * response.length));
+                    return response;
+                }));
+    }
+
+    private static Applied readKey(Replica replica, int number, RangeRequest request) {
         try {
-            return Future.succeededFuture(replica.kv().readKey(number, request));
-        } catch (EtcdException refused) {
-            return Future.failedFuture(refused);
+            return replica.kv().readKey(number, request);
         } catch (IOException unreadable) {
-            return Future.failedFuture(failure(unreadable));
+            throw failure(unreadable);
         }
     }
 
-    private static Applied readBlocking(Replica replica, int number, KeyspaceReader.Read<Applied> read) {
+    private static <T> T readBlocking(Replica replica, int number, KeyspaceReader.Read<T> read) {
         try {
             return replica.kv().readKeyspace(number, read);
         } catch (IOException unreadable) {

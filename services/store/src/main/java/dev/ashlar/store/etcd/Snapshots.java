@@ -15,11 +15,16 @@ import io.vertx.core.Vertx;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.store.backup.ShardExport;
+import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
@@ -38,6 +43,7 @@ class Snapshots {
 
     private final Vertx vertx;
     private final ClusterMap map;
+    private final Budget budget;
     private final String version;
     /** The keyspace of each snapshot that is under way. Guarded by this. */
     private final List<Integer> underWay = new ArrayList<>();
@@ -46,21 +52,26 @@ class Snapshots {
     Snapshots(
             Vertx vertx,
             ClusterMap map,
+            StoreMemory memory,
             @ConfigProperty(name = "quarkus.application.version", defaultValue = "0") String version) {
         this.vertx = vertx;
         this.map = map;
+        this.budget = memory.budget();
         this.version = version;
     }
 
     /** Writes a snapshot, and closes the stream after its last byte. */
     Future<Void> write(Replica replica, int keyspace, OutputStream out) {
-        if (!begin(keyspace)) {
+        Reservation memory = budget.account(keyspace).empty(Resource.SESSION_BYTES);
+        if (!memory.tryGrow(Limits.BACKUP_FRAME_BYTES_MAX) || !begin(keyspace)) {
+            memory.close();
             return Future.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
         }
         Promise<Void> written = Promise.promise();
         Context context = vertx.getOrCreateContext();
         Thread.ofPlatform().daemon().name("keyspace-snapshot").start(() -> {
             Future<Void> outcome = writeBlocking(replica, keyspace, out);
+            memory.close();
             context.runOnContext(now -> written.handle(outcome));
         });
         return written.future();

@@ -170,21 +170,20 @@ final class Batcher<Q, R> {
             return;
         }
         sent.accept(requests.size());
-        forwarder.send(
-                shard,
-                address,
-                protocol.encode(shard, requests),
-                () -> calls.stream().allMatch(Call::isAbandonedRead),
-                forwarded -> {
-                    String hint = hint(forwarded).orElse("");
-                    if (followsHint && !hint.isEmpty() && !hint.equals(address)) {
-                        calls.forEach(Call::turnedAway);
-                        send(calls, hint, false, afterwards);
-                    } else {
-                        received(calls, requests, address, forwarded);
-                        afterwards.run();
-                    }
-                });
+        Protocol.Message message = protocol.encode(shard, requests);
+        if (calls.size() > 1) {
+            message.headers().set(Forwarder.BATCHED_CALLS, Integer.toString(calls.size()));
+        }
+        forwarder.send(shard, address, message, () -> calls.stream().allMatch(Call::isAbandonedRead), forwarded -> {
+            String hint = hint(forwarded).orElse("");
+            if (followsHint && !hint.isEmpty() && !hint.equals(address)) {
+                calls.forEach(Call::turnedAway);
+                send(calls, hint, false, afterwards);
+            } else {
+                received(calls, requests, address, forwarded);
+                afterwards.run();
+            }
+        });
     }
 
     /** Present when the store does not lead and has executed nothing: the leader's address, or an empty string. */

@@ -42,6 +42,9 @@ public class Forwarder {
     /** On the response to a forwarded request: nothing was executed. The value is the leader's address, or empty. */
     public static final CharSequence NOT_LEADER = HttpHeaders.createOptimized("Ashlar-Not-Leader");
 
+    /** Header with the number of clients' calls in a message that has several. */
+    static final String BATCHED_CALLS = "Ashlar-Batched-Calls";
+
     private static final int CONNECTIONS_PER_STORE_MAX = 512;
     private static final int WAITING_PER_STORE_MAX = 4_096;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -113,7 +116,7 @@ public class Forwarder {
             Protocol.Message message,
             BooleanSupplier isAbandoned,
             Consumer<Forwarded> result) {
-        ReservedBody body = new ReservedBody(memory);
+        ReservedBody body = new ReservedBody(memory, !message.headers().contains(BATCHED_CALLS));
         exchange(shard, address, message, isAbandoned, body::read, forwarded -> {
             try (body) {
                 result.accept(forwarded);

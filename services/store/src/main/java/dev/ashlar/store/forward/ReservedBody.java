@@ -23,9 +23,15 @@ final class ReservedBody implements AutoCloseable {
     private static final int COPIES = 3;
 
     private final Account memory;
+    private final boolean mayWait;
     private Optional<CompletableFuture<Reservation>> reservation = Optional.empty();
 
-    ReservedBody(Account memory) {
+    /**
+     * @param mayWait false for a batch, whose small calls must not wait for the memory of a large one. Its response is counted
+     *     at once: the leader has reserved it, and few batches are in flight
+     */
+    ReservedBody(Account memory, boolean mayWait) {
+        this.mayWait = mayWait;
         this.memory = memory;
     }
 
@@ -35,7 +41,11 @@ final class ReservedBody implements AutoCloseable {
         String length = response.getHeader(HttpHeaders.CONTENT_LENGTH);
         long bytes =
                 length == null || response.request().getMethod().equals(HttpMethod.HEAD) ? 0 : Long.parseLong(length);
-        if (bytes > Budget.SMALL_BYTES) {
+        if (bytes > Budget.SMALL_BYTES && !mayWait) {
+            Reservation counted = memory.empty(Resource.RESPONSE_BYTES);
+            counted.resize(COPIES * bytes);
+            reservation = Optional.of(CompletableFuture.completedFuture(counted));
+        } else if (bytes > Budget.SMALL_BYTES) {
             Context context = Vertx.currentContext();
             response.pause();
             CompletableFuture<Reservation> room =

@@ -26,10 +26,12 @@ import dev.ashlar.access.load.Admission;
 import dev.ashlar.access.load.ConcurrencyLimit;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.config.StoreMemory;
 
 /** Puts the access filter in front of all routes of the store, and says what they need. */
 @Singleton
@@ -63,14 +65,19 @@ public class AccessRoute {
     private final AccessFilter filter;
     private final Origins origins;
     private final ConcurrencyLimit limit;
+    private final Budget budget;
     private final MeterRegistry metrics;
 
     @Inject
-    AccessRoute(Access access, StoreConfig config, MeterRegistry metrics) {
+    AccessRoute(Access access, StoreConfig config, StoreMemory memory, MeterRegistry metrics) {
+        this.budget = memory.budget();
         this.origins = Origins.of(config.corsOrigins());
         this.filter = access.filter(RULES, origins);
         this.limit = new ConcurrencyLimit(
-                Limits.CONCURRENCY_MIN, config.concurrencyMax(), config.concurrencyTargetMs() * 1_000_000);
+                Limits.CONCURRENCY_MIN,
+                config.concurrencyMax(),
+                config.concurrencyTargetMs() * 1_000_000,
+                budget.defaultAccount());
         this.metrics = metrics;
     }
 
@@ -80,7 +87,7 @@ public class AccessRoute {
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);
-        Admission admission = new Admission(limit, AccessRoute::isShort, Headers.FORWARDED.toString());
+        Admission admission = new Admission(limit, budget, AccessRoute::isShort, Headers.FORWARDED.toString());
         router.route().order(Admission.ORDER).handler(admission::handle);
         Gauge.builder("ashlar_concurrency_limit", limit, ConcurrencyLimit::limit)
                 .description("Requests for keys that may be under way at this moment")

@@ -11,16 +11,15 @@ import dev.ashlar.access.answer.BodyForm;
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.store.config.StoreConfig;
-import dev.ashlar.store.config.StoreMemory;
 
-/** The bodies of all requests of the process, which share one bound on what is being received. */
+/** Reads request bodies for the routes; see {@link BodyReader}. */
 @Singleton
 public class Bodies {
     private final BodyReader reader;
 
     @Inject
-    Bodies(Vertx vertx, StoreConfig config, StoreMemory memory) {
-        reader = new BodyReader(vertx, config.valueBytesMax(), memory.bodyBytesInFlightMax());
+    Bodies(Vertx vertx, StoreConfig config) {
+        reader = new BodyReader(vertx, config.valueBytesMax());
     }
 
     BodyReader values() {
@@ -32,7 +31,7 @@ public class Bodies {
      * request.
      */
     public void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
-        reader.read(request, bytesMax, "the body", whole, refused);
+        reader.read(request, bytesMax, whole, refused);
     }
 
     /** For a route that reads a body itself, piece by piece: throws when it would be misunderstood. */

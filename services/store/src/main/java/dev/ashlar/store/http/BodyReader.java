@@ -1,9 +1,10 @@
 package dev.ashlar.store.http;
 
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -11,67 +12,52 @@ import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.access.answer.BodyForm;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 
 /**
- * Reads the value of a write.
+ * Reads the body of a request.
  *
  * <ol>
  *   <li>A Content-Length above the limit is refused before a byte is read; a chunked body as soon as it is longer.
- *   <li>All values that are being received by the process together have a bound too: many slow writers must not fill
- *       the memory (S8).
+ *   <li>The memory for the body and its parsed form is reserved first, and stays reserved until the response ends. A request
+ *       with a Content-Length waits for room, and a chunked one is refused without room.
  *   <li>A body that ends early, or a client that goes away, leaves nothing behind: neither callback is called.
  * </ol>
  *
  * <p>On the event loop of the request.
  */
 final class BodyReader {
-    private static final byte[] EMPTY = {};
+    /** A value exists as itself and in its command. Other bodies are parsed in between. */
+    private static final int VALUE_COPIES = 2;
+
+    private static final int BODY_COPIES = 3;
+    /** What Netty and Vert.x read ahead for a request that is paused. */
+    private static final int READ_AHEAD_BYTES = 128 << 10;
+    /** A client that sends less than this in some seconds has stalled. */
+    private static final int PROGRESS_BYTES = 16 << 10;
 
     private final Vertx vertx;
     private final int valueBytesMax;
-    private final long inFlightBytesMax;
-    private final AtomicLong inFlightBytes = new AtomicLong();
 
-    BodyReader(Vertx vertx, int valueBytesMax, long inFlightBytesMax) {
+    BodyReader(Vertx vertx, int valueBytesMax) {
         this.vertx = vertx;
         this.valueBytesMax = valueBytesMax;
-        this.inFlightBytesMax = inFlightBytesMax;
     }
 
-    /** Bytes held for requests whose body is not whole yet. */
-    long inFlightBytes() {
-        return inFlightBytes.get();
-    }
-
-    /** Calls exactly one of the two, or neither when the client goes away first. */
+    /** Reads a value. Calls exactly one of the two, or neither when the client goes away first. */
     void read(HttpServerRequest request, Consumer<byte[]> whole, Consumer<ApiException> refused) {
-        read(request, valueBytesMax, "the value", whole, refused);
+        new Reading(request, valueBytesMax, "the value", VALUE_COPIES, whole, refused).start();
     }
 
-    /** The same for a body with a limit of its own; {@code what} names it in the refusal. */
-    void read(
-            HttpServerRequest request,
-            int bytesMax,
-            String what,
-            Consumer<byte[]> whole,
-            Consumer<ApiException> refused) {
-        Optional<ApiException> unreadable = BodyForm.refusal(request);
-        if (unreadable.isPresent()) {
-            refuse(request, refused, unreadable.get());
-            return;
-        }
-        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        if (length != null && tooLong(length, bytesMax)) {
-            refuse(request, refused, tooLarge(what, bytesMax));
-            return;
-        }
-        invite(request);
-        Reading reading = new Reading(request, bytesMax, what, whole, refused);
-        request.exceptionHandler(reading::broken);
-        request.handler(reading::more);
-        request.endHandler(reading::end);
+    /** The same for a body with a limit of its own. */
+    void read(HttpServerRequest request, int bytesMax, Consumer<byte[]> whole, Consumer<ApiException> refused) {
+        new Reading(request, bytesMax, "the body", BODY_COPIES, whole, refused).start();
     }
 
     /** Answers that the request is refused although its body is not read: the connection ends with the answer. */
@@ -88,16 +74,13 @@ final class BodyReader {
         }
     }
 
-    private static ApiException tooLarge(String what, int bytesMax) {
-        return new ApiException(
-                ErrorCode.VALUE_TOO_LARGE, what + " has more than " + bytesMax + " bytes, which is the limit");
-    }
-
-    private static boolean tooLong(String length, int bytesMax) {
+    /** The Content-Length; 0 without one. */
+    private static long lengthOf(HttpServerRequest request) {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         try {
-            return Long.parseLong(length) > bytesMax;
+            return length == null ? 0 : Long.parseLong(length);
         } catch (NumberFormatException beyondLong) {
-            return true;
+            return Long.MAX_VALUE;
         }
     }
 
@@ -105,66 +88,135 @@ final class BodyReader {
         private final HttpServerRequest request;
         private final int bytesMax;
         private final String what;
+        private final int copies;
         private final Consumer<byte[]> whole;
         private final Consumer<ApiException> refused;
+        private Reservation memory;
+        /** Null before the first byte, and after the end. */
         private Buffer buffer;
-        private long held;
-        private boolean over;
+
+        private int length;
+        private boolean isEvictable;
+        private boolean isOver;
 
         Reading(
                 HttpServerRequest request,
                 int bytesMax,
                 String what,
+                int copies,
                 Consumer<byte[]> whole,
                 Consumer<ApiException> refused) {
             this.request = request;
             this.bytesMax = bytesMax;
             this.what = what;
+            this.copies = copies;
             this.whole = whole;
             this.refused = refused;
         }
 
-        void more(Buffer chunk) {
-            if (over) {
+        void start() {
+            Optional<ApiException> unreadable = BodyForm.refusal(request);
+            if (unreadable.isPresent() || lengthOf(request) > bytesMax) {
+                stop(unreadable.orElseGet(this::tooLarge));
                 return;
             }
-            held += chunk.length();
-            long all = inFlightBytes.addAndGet(chunk.length());
-            if (held > bytesMax) {
-                stop();
-                refuse(request, refused, tooLarge(what, bytesMax));
-            } else if (all > inFlightBytesMax) {
-                stop();
-                refuse(
-                        request,
-                        refused,
-                        new ApiException(
-                                ErrorCode.TOO_MANY_REQUESTS,
-                                "too many values are being received at the moment",
-                                1_000));
+            length = (int) lengthOf(request);
+            Account account = ConnectionMemory.of(request).account();
+            long amount = (long) copies * length;
+            account.tryReserve(Resource.REQUEST_BYTES, amount)
+                    .ifPresentOrElse(this::receive, () -> await(account, amount));
+        }
+
+        private void await(Account account, long amount) {
+            Optional<Reservation> readAhead =
+                    account.tryReserve(Resource.SESSION_BYTES, Math.min(length, READ_AHEAD_BYTES));
+            if (readAhead.isEmpty()) {
+                stop(MemoryWait.refusal());
+                return;
+            }
+            request.pause();
+            Future<Reservation> reserved = MemoryWait.reserve(account, Resource.REQUEST_BYTES, amount);
+            reserved.onComplete(done -> {
+                readAhead.get().close();
+                if (request.response().closed()) {
+                    reserved.onSuccess(Reservation::close);
+                    return;
+                }
+                reserved.onSuccess(this::receive).onFailure(late -> stop(MemoryWait.refusal()));
+                request.resume();
+            });
+        }
+
+        private void receive(Reservation reserved) {
+            memory = reserved;
+            ConnectionMemory.of(request).holdUntilEnd(reserved);
+            if (length > PROGRESS_BYTES) {
+                evictWhenStalled();
+            }
+            invite(request);
+            request.exceptionHandler(broken -> drop());
+            request.handler(this::more);
+            request.endHandler(end -> end());
+        }
+
+        private void evictWhenStalled() {
+            isEvictable = true;
+            Context context = vertx.getOrCreateContext();
+            memory.evictWhenStalled(() -> context.runOnContext(now -> stop(new ApiException(
+                    ErrorCode.TOO_MANY_REQUESTS,
+                    what + " arrives too slowly, and other requests need its memory. Nothing was changed",
+                    1_000))));
+        }
+
+        private void more(Buffer chunk) {
+            if (isOver) {
+                return;
+            }
+            int before = buffer == null ? 0 : buffer.length();
+            long received = (long) before + chunk.length();
+            long missing = copies * received - memory.amount();
+            if (received > bytesMax) {
+                stop(tooLarge());
+            } else if (missing > 0 && !memory.tryGrow(missing)) {
+                stop(MemoryWait.refusal());
+            } else if (received == length && buffer == null) {
+                buffer = chunk;
             } else {
-                buffer = buffer == null ? chunk : buffer.appendBuffer(chunk);
+                buffer = (buffer == null ? Buffer.buffer(length) : buffer).appendBuffer(chunk);
+                if (!isEvictable) {
+                    evictWhenStalled();
+                } else if (before / PROGRESS_BYTES != received / PROGRESS_BYTES) {
+                    memory.progressed();
+                }
             }
         }
 
-        void end(Void end) {
-            if (!over) {
-                byte[] bytes = buffer == null ? EMPTY : buffer.getBytes();
-                stop();
+        private void end() {
+            if (!isOver) {
+                byte[] bytes = buffer == null ? new byte[0] : buffer.getBytes();
+                drop();
+                if (isEvictable) {
+                    memory.keep();
+                }
                 whole.accept(bytes);
             }
         }
 
-        void broken(Throwable cause) {
-            stop();
+        private void stop(ApiException problem) {
+            if (!isOver) {
+                drop();
+                refuse(request, refused, problem);
+            }
         }
 
-        private void stop() {
-            if (!over) {
-                over = true;
-                inFlightBytes.addAndGet(-held);
-                buffer = null;
-            }
+        private void drop() {
+            isOver = true;
+            buffer = null;
+        }
+
+        private ApiException tooLarge() {
+            return new ApiException(
+                    ErrorCode.VALUE_TOO_LARGE, what + " has more than " + bytesMax + " bytes, which is the limit");
         }
     }
 }

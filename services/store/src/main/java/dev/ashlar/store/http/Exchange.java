@@ -13,8 +13,13 @@ import io.vertx.core.http.HttpServerResponse;
 
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;
@@ -34,6 +39,9 @@ final class Exchange extends Deadlines.Entry {
     private final String key;
     private final int shard;
     private Optional<WaitingRead> waiting = Optional.empty();
+    /** Room for a large response, after a wait for it. */
+    private Optional<Reservation> memory = Optional.empty();
+
     private boolean answered;
 
     Exchange(HttpServerRequest request, Context context, String key, int shard) {
@@ -107,7 +115,32 @@ final class Exchange extends Deadlines.Entry {
         }
         answered = true;
         done();
+        memory.ifPresent(room -> onLoop(room::close));
         return true;
+    }
+
+    /**
+     * Whether the budget has room for a response with a value of this size. If not, the caller drops the value, and
+     * {@code again} runs once there is room, unless the request is refused first.
+     */
+    boolean hasRoomOrWaits(int valueBytes, Runnable again) {
+        if (valueBytes <= Budget.UNRESERVED_BYTES || memory.isPresent() || method().equals(HttpMethod.HEAD)) {
+            return true;
+        }
+        Future<Reservation> reserved =
+                MemoryWait.reserve(ConnectionMemory.of(request).account(), Resource.RESPONSE_BYTES, 2L * valueBytes);
+        boolean hasRoom = reserved.succeeded();
+        reserved.onFailure(late -> fail(MemoryWait.refusal())).onSuccess(room -> {
+            if (answered) {
+                room.close();
+                return;
+            }
+            memory = Optional.of(room);
+            if (!hasRoom) {
+                again.run();
+            }
+        });
+        return hasRoom;
     }
 
     /** Takes the right to answer. False when somebody has, or nobody waits any more. */
@@ -117,6 +150,7 @@ final class Exchange extends Deadlines.Entry {
         }
         answered = true;
         done();
+        memory.ifPresent(room -> onLoop(room::close));
         waiting.ifPresent(WaitingRead::close);
         return !response.closed() && !response.ended();
     }

@@ -21,9 +21,14 @@ import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.load.ConcurrencyLimit;
 import dev.ashlar.access.load.ConnectionGuard;
+import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;
@@ -62,6 +67,7 @@ class PlainRequests implements Shortcut.Taker {
     private final RequestMetrics metrics;
     private final Counter answered;
     private final int valueBytesMax;
+    private final Account account;
 
     @Inject
     PlainRequests(
@@ -75,7 +81,9 @@ class PlainRequests implements Shortcut.Taker {
             CommandProtocol commands,
             RequestMetrics metrics,
             MeterRegistry registry,
-            StoreConfig config) {
+            StoreConfig config,
+            StoreMemory memory) {
+        this.account = memory.budget().defaultAccount();
         this.answered = Counter.builder("ashlar_plain_requests")
                 .description("Requests for keys that were answered without the router")
                 .register(registry);
@@ -99,6 +107,7 @@ class PlainRequests implements Shortcut.Taker {
         }
         ConnectionGuard.beforeFirstRead((first, requestRead) -> {
             if (first.channel().localAddress() instanceof InetSocketAddress local && local.getPort() == port) {
+                var unused = ConnectionMemory.of(first.channel(), account);
                 Shortcut.add(first, this, requestRead);
             }
         });
@@ -262,11 +271,17 @@ class PlainRequests implements Shortcut.Taker {
         private void read() {
             Optional<Item> found;
             try {
-                found = replica.kv().get(key).filter(item -> item.expiresAtMs() == 0);
+                found = replica.kv().get(key).filter(item -> item.expiresAtMs() == 0 && hasRoomFor(item));
             } catch (IOException unreadable) {
                 found = Optional.empty();
             }
             found.ifPresentOrElse(this::answer, this::giveBack);
+        }
+
+        /** Without room the request takes the usual way, where it waits for memory. */
+        private boolean hasRoomFor(Item item) {
+            int bytes = item.value().length;
+            return bytes <= Budget.UNRESERVED_BYTES || account.hasRoom(Resource.RESPONSE_BYTES, 2L * bytes);
         }
 
         private void answer(Item item) {

@@ -219,7 +219,10 @@ public class Reads {
             return;
         }
         boolean has = options.conditions().knows(item.revision());
-        if ((has && exchange.parks(304)) || !exchange.claim()) {
+        boolean waits = has
+                ? exchange.parks(304)
+                : !exchange.hasRoomOrWaits(item.value().length, () -> read(exchange, options));
+        if (waits || !exchange.claim()) {
             return;
         }
         HttpServerResponse response =

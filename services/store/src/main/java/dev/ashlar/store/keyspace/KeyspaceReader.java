@@ -2,6 +2,7 @@ package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
 
+import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.Keyspace;
@@ -22,6 +23,9 @@ public interface KeyspaceReader {
 
     /** Answers a range of one key. That is cheaper than {@link #readKeyspace}, and gives the same. */
     Applied readKey(int number, RangeRequest request) throws IOException;
+
+    /** Estimate of the keys and values in the response to a command, in bytes. */
+    long responseBytes(KeyspaceCommand command) throws IOException;
 
     /**
      * Sets the callback that the engine thread runs whenever readers can see more of the log. It must return at once. There

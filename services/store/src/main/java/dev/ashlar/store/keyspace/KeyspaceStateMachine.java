@@ -21,6 +21,7 @@ import dev.ashlar.etcd.state.KeyRead;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Overlay;
+import dev.ashlar.etcd.state.ResponseSize;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.state.RocksResources;
@@ -153,6 +154,11 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         Optional<Applied> found =
                 seen.isEmpty() ? Optional.empty() : KeyRead.at(seen.get().revision(), new Newest(), number, request);
         return found.isPresent() ? found.get() : readKeyspace(number, keyspace -> keyspace.range(request));
+    }
+
+    @Override
+    public final long responseBytes(KeyspaceCommand command) throws IOException {
+        return ResponseSize.of(new Newest(), command);
     }
 
     /** Runs a read on a view of the shard. */

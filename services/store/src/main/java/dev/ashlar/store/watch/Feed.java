@@ -18,10 +18,14 @@ import jakarta.inject.Singleton;
 import io.vertx.core.Context;
 import org.jboss.logging.Logger;
 
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.kv.HistoryEvent;
 import dev.ashlar.store.membership.ClusterMap;
@@ -63,6 +67,11 @@ public class Feed {
     /** How long a stop waits until the clients have been notified, in milliseconds. */
     private static final long STOP_MS = 5_000;
 
+    /** What a watch or a listener keeps beside its key and its cursor. */
+    private static final int WATCHER_BYTES = 1 << 10;
+    /** Encoded events of one turn, of all groups together. Further groups read the events by themselves later. */
+    private static final long TURN_BYTES_MAX = 8 << 20;
+
     private final ClusterMap map;
     private final RowSource source;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -72,8 +81,10 @@ public class Feed {
     private final Map<String, List<Listener>> keyListeners = new HashMap<>();
     private final Map<String, List<Listener>> lockListeners = new HashMap<>();
     private final List<Listener> unready = new ArrayList<>();
+    private final Account account;
     private final UnsentBytes unsent;
     private final Eviction eviction = new Eviction();
+    private long turnBytes;
     private ShardTailer tailer;
     private CatchUp catchUp;
     private Heartbeats heartbeats;
@@ -82,13 +93,14 @@ public class Feed {
 
     @Inject
     Feed(ClusterMap map, RowSource source, StoreMemory memory) {
-        this(map, source, memory.watchUnsentBytesMax());
+        this(map, source, memory.watchUnsentBytesMax(), memory.budget().defaultAccount());
     }
 
-    Feed(ClusterMap map, RowSource source, long unsentBytesMax) {
+    Feed(ClusterMap map, RowSource source, long unsentBytesMax, Account account) {
+        this.account = account;
         this.map = map;
         this.source = source;
-        this.unsent = new UnsentBytes(unsentBytesMax);
+        this.unsent = new UnsentBytes(unsentBytesMax, account);
     }
 
     /**
@@ -101,9 +113,8 @@ public class Feed {
         long[] position = cursor.map(
                         text -> WatchCursor.decode(text, map.state().clusterId(), map.shards()))
                 .orElse(new long[0]);
-        admit();
-        Subscription subscription =
-                new Subscription(filter, context, sink, position, System.nanoTime(), unsent, watchers::decrementAndGet);
+        Runnable leave = admit(filter.text().length() + Long.BYTES * map.shards());
+        Subscription subscription = new Subscription(filter, context, sink, position, System.nanoTime(), unsent, leave);
         submit(() -> catchUp.add(subscription));
         return subscription;
     }
@@ -113,9 +124,12 @@ public class Feed {
      * be missed, then {@code wake} after each change. Both run on {@code context}.
      */
     public Listener listen(String name, boolean lock, Context context, Runnable ready, Runnable wake) {
-        admit();
+        Runnable leave = admit(name.length());
         int shard = ShardHash.shardOf(name, map.shards());
-        Listener listener = new Listener(name, lock, shard, context, ready, wake, this::removeListener);
+        Listener listener = new Listener(name, lock, shard, context, ready, wake, closed -> {
+            leave.run();
+            removeListener(closed);
+        });
         submit(() -> {
             (lock ? lockListeners : keyListeners)
                     .computeIfAbsent(name, any -> new ArrayList<>())
@@ -126,7 +140,6 @@ public class Feed {
     }
 
     private void removeListener(Listener listener) {
-        watchers.decrementAndGet();
         submit(() -> {
             Map<String, List<Listener>> listeners = listener.lock ? lockListeners : keyListeners;
             List<Listener> waiting = listeners.get(listener.name);
@@ -136,7 +149,8 @@ public class Feed {
         });
     }
 
-    private void admit() {
+    /** Admits a watch or a listener. Returns what ends it. */
+    private Runnable admit(int ownBytes) {
         if (watchers.incrementAndGet() > Limits.WATCHES_MAX) {
             watchers.decrementAndGet();
             throw new ApiException(
@@ -144,6 +158,15 @@ public class Feed {
                     "this store has " + Limits.WATCHES_MAX + " watches and waiting requests, which is the limit",
                     5_000);
         }
+        Reservation memory = account.empty(Resource.SESSION_BYTES);
+        if (!memory.tryGrow(WATCHER_BYTES + 2L * ownBytes)) {
+            watchers.decrementAndGet();
+            throw MemoryWait.refusal();
+        }
+        return () -> {
+            watchers.decrementAndGet();
+            memory.close();
+        };
     }
 
     /** Number of watches and listeners. */
@@ -307,10 +330,17 @@ public class Feed {
     private void event(int shard, HistoryEvent event) {
         String cursor = null;
         for (WatchGroup group : groups.values()) {
-            if (group.filter().wants(shard, event)) {
-                cursor = cursor == null ? cursor(tailer.positions()) : cursor;
-                group.filter().encoding().event(group.batch(), shard, event, cursor);
+            if (!group.filter().wants(shard, event)) {
+                continue;
             }
+            if (turnBytes >= TURN_BYTES_MAX) {
+                group.overflow();
+                continue;
+            }
+            cursor = cursor == null ? cursor(tailer.positions()) : cursor;
+            int before = group.batch().length();
+            group.filter().encoding().event(group.batch(), shard, event, cursor);
+            turnBytes += group.batch().length() - before;
         }
         switch (event.kind()) {
             case PUT, DELETE -> wake(keyListeners, event.key());
@@ -327,6 +357,7 @@ public class Feed {
     }
 
     private void deliver(long[] before) {
+        turnBytes = 0;
         for (WatchGroup group : groups.values()) {
             for (Subscription behind : group.deliver(CatchUp.UNSENT_BYTES_MAX, unsent)) {
                 behind.position = before.clone();

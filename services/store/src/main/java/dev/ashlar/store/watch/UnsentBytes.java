@@ -2,6 +2,9 @@ package dev.ashlar.store.watch;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Resource;
+
 /**
  * Unsent bytes of all watches of this store together, and their limit.
  *
@@ -9,16 +12,19 @@ import java.util.concurrent.atomic.AtomicLong;
  *   <li>Half of the limit is open to every watch.
  *   <li>The other half is for clients that are known to read and have received everything, so that clients that read
  *       nothing cannot hold them up.
+ *   <li>The connections count the same bytes as responses in the budget, so a watch also waits for room there.
  * </ol>
  *
  * <p>Thread-safe, except {@link #fits} and {@link #wasShort}.
  */
 final class UnsentBytes {
     private final long max;
+    private final Account account;
     private final AtomicLong now = new AtomicLong();
     private boolean isShort;
 
-    UnsentBytes(long max) {
+    UnsentBytes(long max, Account account) {
+        this.account = account;
         this.max = max;
     }
 
@@ -39,7 +45,8 @@ final class UnsentBytes {
      * thread.
      */
     boolean fits(Subscription watch, long bytes) {
-        boolean fits = now.get() + bytes <= (watch.hasReceivedAll() ? max : max / 2);
+        boolean fits = now.get() + bytes <= (watch.hasReceivedAll() ? max : max / 2)
+                && account.hasRoom(Resource.RESPONSE_BYTES, watch.unsentBytes() + bytes);
         isShort |= !fits;
         return fits;
     }

@@ -18,6 +18,7 @@ final class WatchGroup {
     private final Map<Context, List<Subscription>> members = new HashMap<>();
     private StringBuilder batch = new StringBuilder();
     private int size;
+    private boolean hasOverflowed;
 
     WatchGroup(Filter filter) {
         this.filter = filter;
@@ -29,6 +30,11 @@ final class WatchGroup {
 
     StringBuilder batch() {
         return batch;
+    }
+
+    /** Records that the batch lacks an event, so that the next delivery returns all members. */
+    void overflow() {
+        hasOverflowed = true;
     }
 
     int size() {
@@ -45,6 +51,14 @@ final class WatchGroup {
      * are removed and returned. Closed members are removed.
      */
     List<Subscription> deliver(long unsentBytesMax, UnsentBytes allUnsent) {
+        if (hasOverflowed) {
+            List<Subscription> all = all();
+            hasOverflowed = false;
+            batch = new StringBuilder();
+            members.clear();
+            size = 0;
+            return all;
+        }
         if (batch.isEmpty()) {
             return List.of();
         }

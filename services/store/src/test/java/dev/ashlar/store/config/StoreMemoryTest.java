@@ -7,6 +7,8 @@ import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.memory.Resource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class StoreMemoryTest {
@@ -22,7 +24,8 @@ class StoreMemoryTest {
         assertThat(memory.blockCacheBytes()).isEqualTo(64 * MIB);
         assertThat(memory.memtableBytes()).isEqualTo(64 * MIB);
         assertThat(memory.logCacheBytes()).isEqualTo(307 * MIB / 64);
-        assertThat(memory.bodyBytesInFlightMax() / MIB).isEqualTo(76);
+        assertThat(requestBytes(memory) / MIB).isEqualTo(38);
+        assertThat(memory.budget().capacity(Resource.RESPONSE_BYTES) / MIB).isEqualTo(76);
         assertThat(memory.watchUnsentBytesMax() / MIB).isEqualTo(38);
     }
 
@@ -35,9 +38,12 @@ class StoreMemoryTest {
             assertThat(heap + memory.blockCacheBytes() + memory.memtableBytes())
                     .as("heap and RocksDB in %d MiB", mib)
                     .isLessThanOrEqualTo(limit * 3 / 5);
-            assertThat(memory.logCacheBytes() + memory.bodyBytesInFlightMax())
+            assertThat(memory.logCacheBytes()
+                            + requestBytes(memory)
+                            + memory.budget().capacity(Resource.RESPONSE_BYTES)
+                            + memory.budget().capacity(Resource.SESSION_BYTES))
                     .as("kept on the heap in %d MiB", mib)
-                    .isLessThanOrEqualTo(heap / 2);
+                    .isLessThanOrEqualTo(heap * 53 / 100);
         }
     }
 
@@ -52,7 +58,7 @@ class StoreMemoryTest {
         StoreMemory memory = of(OptionalLong.empty(), 1L << 40, Map.of());
         assertThat(memory.blockCacheBytes()).isEqualTo(64 * MIB);
         assertThat(memory.logCacheBytes()).isEqualTo(64 * MIB);
-        assertThat(memory.bodyBytesInFlightMax()).isEqualTo(128 * MIB);
+        assertThat(requestBytes(memory)).isEqualTo(128 * MIB);
         assertThat(memory.watchUnsentBytesMax()).isEqualTo(64 * MIB);
     }
 
@@ -70,8 +76,12 @@ class StoreMemoryTest {
         assertThat(memory.blockCacheBytes()).isEqualTo(10_000_001);
         assertThat(memory.memtableBytes()).isEqualTo(10_000_002);
         assertThat(memory.logCacheBytes()).isEqualTo(10_000_003);
-        assertThat(memory.bodyBytesInFlightMax()).isEqualTo(10_000_004);
+        assertThat(requestBytes(memory)).isEqualTo(10_000_004);
         assertThat(memory.watchUnsentBytesMax()).isEqualTo(10_000_005);
+    }
+
+    private static long requestBytes(StoreMemory memory) {
+        return memory.budget().capacity(Resource.REQUEST_BYTES);
     }
 
     private static StoreMemory of(OptionalLong container, long heap, Map<String, String> settings) {

@@ -9,6 +9,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.memory.Budget;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A watch that resumes on a store that hears nothing of the second shard. */
@@ -17,7 +19,7 @@ class CatchUpTest {
     private static final long[] CURSOR = {1, 7};
 
     private final Vertx vertx = Vertx.vertx();
-    private final UnsentBytes unsent = new UnsentBytes(1 << 20);
+    private final UnsentBytes unsent = new UnsentBytes(1 << 20, Budget.ofHeap().defaultAccount());
     private final List<Subscription> caughtUp = new ArrayList<>();
     private ShardsOnDisk shards;
     private CatchUp catchUp;

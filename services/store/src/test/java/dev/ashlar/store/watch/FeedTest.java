@@ -20,6 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.MapState;
 
@@ -38,6 +40,7 @@ class FeedTest {
 
     private final Vertx vertx = Vertx.vertx();
     private final Context context = vertx.getOrCreateContext();
+    private final Budget budget = new Budget(Budget.Sizes.ofHeap(300 << 20));
     private ShardsOnDisk shards;
     private Feed feed;
 
@@ -87,6 +90,32 @@ class FeedTest {
                 .mapToObj(i -> "k" + i + "@" + (i + 1))
                 .toList();
         assertThat(reader.got).containsExactlyElementsOf(expected);
+    }
+
+    /** Each prefix has its own encoded copy of an event, and one turn has no room for all of them. */
+    @Test
+    void watchesOfManyPrefixesAllGetALargeEventOnceAndGiveTheirMemoryBack() throws IOException {
+        feed = feed(1);
+        String key = "k".repeat(30);
+        List<Client> clients =
+                IntStream.range(0, key.length()).mapToObj(i -> new Client(true)).toList();
+        List<Subscription> watches = IntStream.range(0, key.length())
+                .mapToObj(i -> feed.subscribe(
+                        new Filter(key.substring(0, i), false, -1, Client.PLAIN),
+                        Optional.empty(),
+                        clients.get(i),
+                        context))
+                .toList();
+        soon("all watches stand").until(() -> clients.stream().allMatch(client -> client.open));
+        assertThat(budget.reserved(Resource.SESSION_BYTES)).isPositive();
+
+        shards.put(0, key, new byte[1 << 20]);
+        shards.put(0, key, new byte[0]);
+
+        soon("both events").until(() -> clients.stream().allMatch(client -> client.got.size() >= 2));
+        assertThat(clients).allSatisfy(client -> assertThat(client.got).containsExactly(key + "@1", key + "@2"));
+        watches.forEach(Subscription::close);
+        assertThat(budget.reserved(Resource.SESSION_BYTES)).isZero();
     }
 
     /** Regression: a watch of one key did not begin while any other shard was silent. */
@@ -232,7 +261,7 @@ class FeedTest {
                 return new MapState(CLUSTER, count, 1, new ArrayList<>(), new ArrayList<>());
             }
         };
-        return new Feed(map, shards, UNSENT_BYTES_MAX);
+        return new Feed(map, shards, UNSENT_BYTES_MAX, budget.defaultAccount());
     }
 
     private static String keyOf(int shard, int shards) {

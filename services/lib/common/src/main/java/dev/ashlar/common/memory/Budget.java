@@ -16,6 +16,9 @@ public final class Budget {
     /** Largest reservation that is small: it never queues behind large ones, and may use the end of a pool. */
     public static final long SMALL_BYTES = 64 << 10;
 
+    /** Largest response that needs no reservation in advance: the number of requests in flight bounds such responses. */
+    public static final long UNRESERVED_BYTES = 4 << 10;
+
     /** Time without progress after which a client has stopped reading or sending. */
     private static final Duration STALL = Duration.ofSeconds(5);
 

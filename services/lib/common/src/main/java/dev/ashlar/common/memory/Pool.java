@@ -259,6 +259,12 @@ final class Pool {
         return other;
     }
 
+    synchronized void absorb(Reservation reservation, Reservation other) {
+        long amount = reservation.isClosed ? 0 : other.amount;
+        add(other, -amount);
+        add(reservation, amount);
+    }
+
     // ---- Eviction
 
     synchronized void watch(Reservation reservation, Runnable evict) {

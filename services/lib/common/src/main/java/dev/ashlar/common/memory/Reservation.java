@@ -40,6 +40,12 @@ public final class Reservation implements AutoCloseable {
         return share.pool.split(this, part);
     }
 
+    /** Takes over the amount of another reservation of the same resource, and closes that one. */
+    public void absorb(Reservation other) {
+        share.pool.absorb(this, other);
+        other.close();
+    }
+
     /**
      * Declares that only the client keeps this memory in use, by not reading or not sending. When the pool is short of room and
      * {@link #progressed} was not called for some seconds, {@code evict} runs once, on any thread. It must return at once, and

@@ -122,6 +122,9 @@ class BudgetTest {
         whole.close();
         whole.resize(5);
 
+        whole.absorb(greedy.tryReserve(RESPONSE_BYTES, 7).orElseThrow());
+        part.absorb(part.split(100));
+
         assertThat(whole.tryGrow(1)).isFalse();
         assertThat(greedy.reserved(RESPONSE_BYTES)).isEqualTo(part.amount()).isEqualTo(300);
     }

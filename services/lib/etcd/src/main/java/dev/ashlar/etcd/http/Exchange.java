@@ -31,6 +31,9 @@ public interface Exchange {
      */
     void charge(Account account, Runnable noRoom);
 
+    /** The account that was charged last. */
+    Account account();
+
     /** Keeps the body until {@link #read} is called, which may then happen in a later task. */
     void hold();
 

@@ -45,6 +45,11 @@ final class Http1Exchange implements Exchange {
     }
 
     @Override
+    public Account account() {
+        return account;
+    }
+
+    @Override
     public void charge(Account payer, Runnable refuse) {
         account = payer;
         noRoom = refuse;

@@ -78,6 +78,11 @@ public final class Http2Stream implements Exchange {
     }
 
     @Override
+    public Account account() {
+        return account;
+    }
+
+    @Override
     public void charge(Account payer, Runnable refuse) {
         account = payer;
         noRoom = refuse;

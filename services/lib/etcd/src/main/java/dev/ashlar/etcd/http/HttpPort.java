@@ -40,10 +40,6 @@ public final class HttpPort {
     private final Set<Http2Connection> connections = new HashSet<>();
     private boolean isDraining;
 
-    public HttpPort(HttpServerOptions options, PortMemory memory, Consumer<Exchange> handler) {
-        this(options, memory.budget(), handler);
-    }
-
     public HttpPort(HttpServerOptions options, Budget budget, Consumer<Exchange> handler) {
         this.budget = budget;
         this.options = new HttpServerOptions(options)

@@ -37,7 +37,9 @@ public final class Inbox {
         if (amount > 0) {
             before.close();
             held.resize(amount);
-            held.evictWhenStalled(evict);
+            if (!isComplete) {
+                held.evictWhenStalled(evict);
+            }
         }
     }
 
@@ -102,7 +104,7 @@ public final class Inbox {
         if (capacity < before) {
             held.resize(capacity);
         }
-        if (before == 0 && capacity > 0) {
+        if (before == 0 && capacity > 0 && !isComplete) {
             held.evictWhenStalled(evict);
         } else if (before > 0 && capacity == 0) {
             held.keep();
@@ -112,6 +114,9 @@ public final class Inbox {
 
     void complete() {
         isComplete = true;
+        if (held.amount() > 0) {
+            held.keep();
+        }
     }
 
     void clear() {

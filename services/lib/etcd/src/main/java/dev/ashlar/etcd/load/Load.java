@@ -114,6 +114,8 @@ public final class Load {
 
     /** Begins a request that waits for nobody, by the size of its message. Returns what ends it. */
     public Runnable request(long size) {
+        // Short responses are not reserved in advance, so no request begins while unsent ones fill the account.
+        check(account.hasRoom(Resource.RESPONSE_BYTES));
         return begin(Resource.REQUESTS, Resource.REQUEST_BYTES, REQUEST_COPIES * size);
     }
 

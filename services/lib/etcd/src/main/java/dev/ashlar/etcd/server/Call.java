@@ -113,6 +113,7 @@ public final class Call {
             return;
         }
         service = keyspace;
+        exchange.charge(keyspace.backend().load().account(), () -> fail(EtcdError.TOO_MANY_REQUESTS));
         listener.began(this);
         checkLeader();
         if (!isOver()) {

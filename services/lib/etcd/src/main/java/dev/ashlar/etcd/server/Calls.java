@@ -82,7 +82,7 @@ final class Calls {
         boolean isClient = Rights.needsLogin(request) || !backend.asksForTokens();
         Load load = isClient ? backend.load() : backend.load().strangers();
         boolean waits = method == Method.LOCK || method == Method.CAMPAIGN;
-        return waits ? load.stream() : load.request(request.getSerializedSize());
+        return waits ? load.waiter(request.getSerializedSize()) : load.request(request.getSerializedSize());
     }
 
     private Future<byte[]> run(Method method, Message request, Caller caller) {

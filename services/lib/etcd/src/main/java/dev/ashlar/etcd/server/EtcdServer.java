@@ -14,6 +14,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
@@ -22,7 +23,6 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.HttpPort;
-import dev.ashlar.etcd.http.PortMemory;
 
 /**
  * etcd's API on one port: gRPC, and JSON for everything else. Each event loop has a part of the connections, and everything
@@ -30,7 +30,6 @@ import dev.ashlar.etcd.http.PortMemory;
  */
 public final class EtcdServer {
     private final Vertx vertx;
-    private final PortMemory memory = new PortMemory(Runtime.getRuntime().maxMemory());
     private final List<Loop> loops = new CopyOnWriteArrayList<>();
     private String deployment = "";
 
@@ -45,13 +44,17 @@ public final class EtcdServer {
      * @param eventLoops number of event loops that serve the port
      * @param origins whether a request to the JSON gateway may pass, since it is not that of a foreign web page
      */
-    public record Settings(long progressEveryMs, int eventLoops, Predicate<Exchange> origins, CallListener listener) {}
+    public record Settings(
+            long progressEveryMs, int eventLoops, Predicate<Exchange> origins, CallListener listener, Budget budget) {}
 
     /** Opens a port that serves every web page and records no calls. */
     static Future<EtcdServer> open(
             Vertx vertx, HttpServerOptions options, Backends backends, long progressEveryMs, int eventLoops) {
         return open(
-                vertx, options, backends, new Settings(progressEveryMs, eventLoops, any -> true, CallListener.NONE));
+                vertx,
+                options,
+                backends,
+                new Settings(progressEveryMs, eventLoops, any -> true, CallListener.NONE, Budget.ofHeap()));
     }
 
     /** Opens the port. */
@@ -96,7 +99,7 @@ public final class EtcdServer {
         private final Map<Backend, Service> services = new HashMap<>();
 
         Loop(HttpServerOptions options, Backends backends, Settings settings) {
-            this.port = new HttpPort(options, memory, this::handle);
+            this.port = new HttpPort(options, settings.budget(), this::handle);
             this.backends = backends;
             this.settings = settings;
         }

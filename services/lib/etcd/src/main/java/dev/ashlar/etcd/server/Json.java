@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 
@@ -46,9 +46,6 @@ final class Json {
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
-    private static final JsonFormat.Printer PRINTER =
-            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-
     /** The names of the numbers and enumerations in the request of each method. */
     private static final Map<Method, Set<String>> NUMBERS =
             Arrays.stream(Method.values()).collect(Collectors.toUnmodifiableMap(method -> method, Json::numberFields));
@@ -136,10 +133,8 @@ final class Json {
 
     /** Writes an encoded answer as JSON. */
     static String write(byte[] answer, Message type) {
-        try {
-            return PRINTER.print(DynamicMessage.parseFrom(description(type), answer));
-        } catch (InvalidProtocolBufferException broken) {
-            throw new IllegalStateException("an answer that cannot be read", broken);
-        }
+        ByteArrayOutputStream text = new ByteArrayOutputStream(2 * answer.length);
+        JsonWriter.write(answer, description(type), text);
+        return text.toString(StandardCharsets.UTF_8);
     }
 }

@@ -9,6 +9,8 @@ import java.util.function.Predicate;
 import com.google.protobuf.Message;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.feed.EventBatch;
@@ -23,6 +25,8 @@ final class JsonCodec implements Codec {
     private static final int BODY_BYTES_MAX = 2 * Checks.REQUEST_BYTES_MAX;
 
     private static final int LONG_BYTES = 64 << 10;
+    /** The encoded response, and its text, which is up to twice as long. */
+    private static final int CONVERSION_COPIES = 3;
 
     private final Vertx vertx;
     private final Exchange exchange;
@@ -92,9 +96,17 @@ final class JsonCodec implements Codec {
             return;
         }
         // The conversion of a large response would hold up the other connections of this event loop.
-        vertx.executeBlocking(() -> Json.write(response, method.answer()), false)
-                .onSuccess(text -> Refusals.json(exchange, 200, text))
-                .onFailure(cause -> end(Optional.of(Refusals.exceptionOf(cause))));
+        // This reservation takes over from that of the read, which was as large.
+        Reservation memory = exchange.account().empty(Resource.RESPONSE_BYTES);
+        memory.resize((long) CONVERSION_COPIES * response.length);
+        vertx.executeBlocking(() -> JsonWriter.parts(response, Json.description(method.answer())), false)
+                .onSuccess(parts -> {
+                    begin();
+                    parts.forEach(exchange::write);
+                    exchange.end();
+                })
+                .onFailure(cause -> end(Optional.of(Refusals.exceptionOf(cause))))
+                .onComplete(done -> memory.close());
     }
 
     @Override

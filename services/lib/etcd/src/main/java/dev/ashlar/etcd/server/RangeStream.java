@@ -3,9 +3,12 @@ package dev.ashlar.etcd.server;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
@@ -117,11 +120,15 @@ final class RangeStream {
             send(part.toBuilder().clearHeader().clearMore());
             return Future.succeededFuture(Optional.of(rest));
         }
-        return calls.ask(Method.RANGE, rest.toBuilder().setCountOnly(true).build())
-                .map(others -> {
-                    last(part, sent + ((RangeResponse) others).getCount());
-                    return Optional.empty();
-                });
+        // The part waits for the count, which needs no memory.
+        Reservation waiting = backend.load().account().empty(Resource.RESPONSE_BYTES);
+        Future<Message> counted =
+                calls.ask(Method.RANGE, rest.toBuilder().setCountOnly(true).build());
+        waiting.resize(2L * part.getSerializedSize());
+        return counted.onComplete(done -> waiting.close()).map(others -> {
+            last(part, sent + ((RangeResponse) others).getCount());
+            return Optional.empty();
+        });
     }
 
     private void last(RangeResponse part, long count) {

@@ -117,6 +117,9 @@ public enum EtcdError {
             Code.INVALID_ARGUMENT,
             "ashlar: the name of a keyspace has 1 to 63 of a-z, 0-9 and '-', begins with a letter and does not end with '-'"),
     KEYSPACE_STAYS(Code.FAILED_PRECONDITION, "ashlar: the keyspace `default` cannot be deleted"),
+    TOO_MANY_LEASES(
+            Code.RESOURCE_EXHAUSTED,
+            "ashlar: the keyspace has 100,000 leases, which is the limit; revoke some, or let keys share a lease"),
     TOO_MANY_KEYSPACES(
             Code.RESOURCE_EXHAUSTED, "ashlar: there are 5000 keyspaces already, and no more fit. Nothing was changed"),
     UNREADABLE(Code.INTERNAL, "ashlar: the store cannot read its data; see its log");

@@ -10,6 +10,7 @@ import java.util.zip.CRC32C;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
+import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.CompactionResponse;
@@ -56,7 +57,8 @@ public final class Keyspace {
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
     private static final long SECOND_MS = 1_000;
-    private static final int LEASED_KEYS_TOLD_MAX = 100_000;
+    /** What a lease, or a key of a lease beside its bytes, counts in a list. */
+    private static final int LISTED_BYTES = 16;
 
     private final Table.Changing table;
     private final Overlay command;
@@ -404,6 +406,12 @@ public final class Keyspace {
         return this;
     }
 
+    /** Makes reads of a view grow a reservation as they go. They throw a {@link NoRoomException} when it cannot grow. */
+    public Keyspace within(Reservation memory) {
+        effort.reserveFrom(memory);
+        return this;
+    }
+
     /** Answers a range, or refuses it at a revision that cannot be read. */
     RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {
         check(request);
@@ -450,7 +458,10 @@ public final class Keyspace {
         answer.setGrantedTTL(lease.get().getTtlS())
                 .setTTL(Math.max(0, (lease.get().getExpiresAtMs() - nowMs) / SECOND_MS));
         if (request.getKeys()) {
-            answer.addAllKeys(leases.keys(request.getID(), LEASED_KEYS_TOLD_MAX));
+            leases.forEachKey(request.getID(), key -> {
+                effort.retain(key.size() + LISTED_BYTES);
+                answer.addKeys(key);
+            });
         }
         return answered(answer.build());
     }
@@ -462,10 +473,19 @@ public final class Keyspace {
 
     public Applied leases() throws IOException {
         LeaseLeasesResponse.Builder answer = LeaseLeasesResponse.newBuilder();
-        for (long lease : leases.all()) {
+        leases.forEach(lease -> {
+            effort.retain(2 * LISTED_BYTES);
             answer.addLeases(LeaseStatus.newBuilder().setID(lease));
-        }
+            return true;
+        });
         return answered(answer.build());
+    }
+
+    /** Number of leases, counted up to a limit. */
+    public int leaseCount(int max) throws IOException {
+        int[] count = {0};
+        leases.forEach(lease -> ++count[0] < max);
+        return count[0];
     }
 
     /**

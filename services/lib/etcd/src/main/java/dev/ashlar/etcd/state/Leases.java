@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 import com.google.protobuf.ByteString;
 
@@ -79,11 +81,25 @@ final class Leases {
         return keys;
     }
 
-    /** All leases, the one that expires first in front, as etcd lists them. */
+    /** Visits all keys of a lease, in their order. */
+    void forEachKey(long lease, Consumer<ByteString> visitor) throws IOException {
+        table.scan(rows.attached(lease, ByteString.EMPTY), rows.afterAttached(lease), (row, value) -> {
+            visitor.accept(Rows.keyOfAttached(row));
+            return true;
+        });
+    }
+
+    /** All leases, the one that expires first in front. */
     List<Long> all() throws IOException {
-        return due(0, Long.MAX_VALUE - 1, Integer.MAX_VALUE).stream()
-                .map(LeaseExpiry::getLease)
-                .toList();
+        List<Long> all = new ArrayList<>();
+        forEach(all::add);
+        return all;
+    }
+
+    /** Visits leases while the visitor returns true, the one that expires first in front, as etcd lists them. */
+    void forEach(LongPredicate visitor) throws IOException {
+        table.scan(
+                rows.expiry(0, 0), rows.expiry(Long.MAX_VALUE, 0), (row, value) -> visitor.test(Rows.lastNumber(row)));
     }
 
     /** Leases that expire between two times, the earliest first: at most {@code max}. */

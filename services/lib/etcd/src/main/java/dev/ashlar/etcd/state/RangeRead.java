@@ -63,9 +63,21 @@ final class RangeRead {
             }
             partBytes +=
                     request.getKeysOnly() ? one.key().size() : one.version().getBytes();
+            effort.retain(one.key().size());
             return found.add(one);
         });
-        for (Versions.Found one : found) {
+        return add(found, answer);
+    }
+
+    private RangeResponse.Builder add(List<Versions.Found> keys, RangeResponse.Builder answer) throws IOException {
+        if (!request.getKeysOnly()) {
+            long bytes = 0;
+            for (Versions.Found one : keys) {
+                bytes += one.version().getBytes();
+            }
+            effort.expect(bytes, keys.size());
+        }
+        for (Versions.Found one : keys) {
             answer.addKvs(answered(one));
         }
         return answer;
@@ -95,10 +107,7 @@ final class RangeRead {
             found = found.stream().sorted(order()).toList();
         }
         int taken = (int) Math.min(limit(), found.size());
-        for (Versions.Found one : found.subList(0, taken)) {
-            answer.addKvs(answered(one));
-        }
-        return answer.setMore(taken < found.size() || !whole);
+        return add(found.subList(0, taken), answer).setMore(taken < found.size() || !whole);
     }
 
     private void visit(Versions.Visitor take) throws IOException {

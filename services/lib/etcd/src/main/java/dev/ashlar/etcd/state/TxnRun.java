@@ -2,9 +2,11 @@ package dev.ashlar.etcd.state;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 
 import dev.ashlar.etcd.proto.Compare;
 import dev.ashlar.etcd.proto.KeyValue;
@@ -99,6 +101,9 @@ final class TxnRun {
             Optional<KeyVersion> version = versions.newest(compare.getKey());
             return version.isEmpty() ? holdsWithoutKey(compare) : holds(compare, version.get());
         }
+        if (compare.getTarget() != Compare.CompareTarget.VALUE) {
+            return holdsForAll(compare, range);
+        }
         List<Versions.Found> all = versions.newestIn(range);
         for (Versions.Found found : all) {
             if (!holds(compare, found.version())) {
@@ -106,6 +111,16 @@ final class TxnRun {
             }
         }
         return !all.isEmpty() || holdsWithoutKey(compare);
+    }
+
+    /** Keeps no key in memory. It visits all keys even after a mismatch, since their number decides whether a command is refused. */
+    private boolean holdsForAll(Compare compare, KeyRange range) throws IOException {
+        Set<Boolean> results = new HashSet<>();
+        versions.newestIn(range, found -> {
+            results.add(holds(compare, withoutValue(found.version())));
+            return true;
+        });
+        return results.isEmpty() ? holdsWithoutKey(compare) : !results.contains(false);
     }
 
     /** A key that does not exist has no value, not even an empty one, and is zero in everything else. */
@@ -116,14 +131,16 @@ final class TxnRun {
     private boolean holds(Compare compare, KeyVersion version) throws IOException {
         return holds(
                 compare,
-                compare.getTarget() == Compare.CompareTarget.VALUE
-                        ? versions.value(version)
-                        : KeyValue.newBuilder()
-                                .setCreateRevision(version.getCreateRevision())
-                                .setModRevision(version.getModRevision())
-                                .setVersion(version.getVersion())
-                                .setLease(version.getLease())
-                                .build());
+                compare.getTarget() == Compare.CompareTarget.VALUE ? versions.value(version) : withoutValue(version));
+    }
+
+    private static KeyValue withoutValue(KeyVersion version) {
+        return KeyValue.newBuilder()
+                .setCreateRevision(version.getCreateRevision())
+                .setModRevision(version.getModRevision())
+                .setVersion(version.getVersion())
+                .setLease(version.getLease())
+                .build();
     }
 
     private static boolean holds(Compare compare, KeyValue found) {

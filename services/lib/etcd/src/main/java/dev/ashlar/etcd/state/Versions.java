@@ -82,7 +82,10 @@ final class Versions {
     /** Keys that exist in a range. */
     List<Found> newestIn(KeyRange range) throws IOException {
         List<Found> found = new ArrayList<>();
-        newestIn(range, found::add);
+        newestIn(range, one -> {
+            effort.retain(one.key().size() + FOUND_BYTES);
+            return found.add(one);
+        });
         return found;
     }
 

@@ -28,6 +28,8 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.PoolOptions;
 
+import dev.ashlar.common.memory.Budget;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** etcd's port on a loopback socket, with a client for gRPC over HTTP/2 and one for JSON over HTTP/1.1. */
@@ -61,7 +63,8 @@ final class PortClient implements AutoCloseable {
                 1,
                 request -> request.header("origin").isEmpty(),
                 (call, error, nanos) -> ended.add(call.method().map(Enum::name).orElse("?") + " "
-                        + error.map(Enum::name).orElse("OK")));
+                        + error.map(Enum::name).orElse("OK")),
+                Budget.ofHeap());
         HttpServerOptions options = new HttpServerOptions().setHost("127.0.0.1").setPort(port);
         await(EtcdServer.open(vertx, options, caller -> Future.succeededFuture(backend), settings));
     }

@@ -1,11 +1,9 @@
 package dev.ashlar.access.load;
 
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
-import io.netty.channel.Channel;
-import io.netty.util.Attribute;
-import io.netty.util.AttributeKey;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
@@ -13,22 +11,24 @@ import io.vertx.ext.web.RoutingContext;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
 
 /**
  * Refuses requests beyond the {@link ConcurrencyLimit} at once, with 429 and Retry-After: under overload every request
  * gets an answer, and those that are let in are served in time.
  *
- * <p>A connection has one request under way at a time. Its place is given back when the answer has ended, at the latest
- * when the connection begins its next request or closes. On event loops.
+ * <p>A connection has one request in flight at a time. Its {@link ConnectionMemory} knows the account and the end of that
+ * request. On event loops.
  */
 public final class Admission {
     /** Behind the access filter: whoever may not come in takes no place. */
     public static final int ORDER = AccessFilter.ORDER + 1;
 
-    private static final AttributeKey<Place> PLACE = AttributeKey.valueOf("ashlar.place");
     private static final long RETRY_AFTER_MS = 1_000;
 
     private final ConcurrencyLimit limit;
+    private final Budget budget;
     private final Predicate<HttpServerRequest> counts;
     private final String peerHeader;
     private final LongAdder refused = new LongAdder();
@@ -39,8 +39,9 @@ public final class Admission {
      * @param counts which requests are short and take a place; the others have bounds of their own
      * @param peerHeader marks a request of another process; from others it means nothing
      */
-    public Admission(ConcurrencyLimit limit, Predicate<HttpServerRequest> counts, String peerHeader) {
+    public Admission(ConcurrencyLimit limit, Budget budget, Predicate<HttpServerRequest> counts, String peerHeader) {
         this.limit = limit;
+        this.budget = budget;
         this.counts = counts;
         this.peerHeader = peerHeader;
     }
@@ -53,19 +54,31 @@ public final class Admission {
     /** The second route. */
     public void handle(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        if (!(request.connection() instanceof ConnectionBase connection) || !counts.test(request)) {
+        if (!(request.connection() instanceof ConnectionBase connection)) {
             routing.next();
             return;
         }
-        Place place = place(connection.channel());
-        place.leave();
-        if (limit.tryBegin(request.headers().contains(peerHeader) && AccessFilter.isPeer(request))) {
-            place.take();
-            request.response().endHandler(ended -> place.leave());
+        ConnectionMemory memory = ConnectionMemory.of(connection.channel(), budget.defaultAccount());
+        String path = Objects.requireNonNullElse(request.path(), "");
+        // The access filter lets only peers use the internal routes.
+        boolean ofPeer = path.startsWith("/internal/");
+        memory.begin(request.response(), ofPeer ? budget.peers() : budget.defaultAccount(), ofPeer);
+        if (!counts.test(request)) {
+            boolean mayBeLarge = path.equals("/v1/history") || path.equals("/v1/locks");
+            if (mayBeLarge && !memory.account().hasRoom(Resource.RESPONSE_BYTES)) {
+                refuse(routing, MemoryWait.refusal());
+            } else {
+                routing.next();
+            }
+        } else if (limit.tryBegin(request.headers().contains(peerHeader) && AccessFilter.isPeer(request))) {
+            long sinceNanos = System.nanoTime();
+            memory.atEnd(() -> {
+                long now = System.nanoTime();
+                limit.ended(now - sinceNanos, now);
+            });
             routing.next();
         } else {
-            refused.increment();
-            AccessFilter.refuse(
+            refuse(
                     routing,
                     new ApiException(
                             ErrorCode.TOO_MANY_REQUESTS,
@@ -74,34 +87,8 @@ public final class Admission {
         }
     }
 
-    private Place place(Channel channel) {
-        Attribute<Place> attribute = channel.attr(PLACE);
-        Place place = attribute.get();
-        if (place == null) {
-            Place made = new Place();
-            attribute.set(made);
-            channel.closeFuture().addListener(closed -> made.leave());
-            return made;
-        }
-        return place;
-    }
-
-    /** The place of one connection. On its event loop. */
-    private final class Place {
-        private boolean taken;
-        private long sinceNanos;
-
-        void take() {
-            taken = true;
-            sinceNanos = System.nanoTime();
-        }
-
-        void leave() {
-            if (taken) {
-                taken = false;
-                long now = System.nanoTime();
-                limit.ended(now - sinceNanos, now);
-            }
-        }
+    private void refuse(RoutingContext routing, ApiException problem) {
+        refused.increment();
+        AccessFilter.refuse(routing, problem);
     }
 }

@@ -1,5 +1,9 @@
 package dev.ashlar.access.load;
 
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+
 /**
  * How many requests may be under way at once, found by watching how long they take.
  *
@@ -9,9 +13,11 @@ package dev.ashlar.access.load;
  *   <li>When they did not, and the limit was reached, it goes up by a twentieth, at least by one.
  *   <li>It never leaves its bounds. Requests of other processes may go to twice the limit: they have been let in once
  *       already, and a refusal there would have cost work at two places.
+ *   <li>Each request also counts in an account of the budget, which it shares with etcd's port. No request begins while
+ *       unsent responses fill that account.
  * </ol>
  *
- * <p>Pure: time is an argument. Thread-safe.
+ * <p>Time is an argument. Thread-safe.
  */
 public final class ConcurrencyLimit {
     private static final int WINDOW_REQUESTS_MIN = 50;
@@ -22,6 +28,8 @@ public final class ConcurrencyLimit {
     private final int min;
     private final int max;
     private final long targetNanos;
+    private final Account account;
+    private final Reservation requests;
     private int limit;
     private int inFlight;
     private int peak;
@@ -36,7 +44,9 @@ public final class ConcurrencyLimit {
      * @param min at least 1
      * @param targetNanos how long requests may take on average
      */
-    public ConcurrencyLimit(int min, int max, long targetNanos) {
+    public ConcurrencyLimit(int min, int max, long targetNanos, Account account) {
+        this.account = account;
+        this.requests = account.empty(Resource.REQUESTS);
         this.min = Math.min(min, max);
         this.max = max;
         this.targetNanos = targetNanos;
@@ -49,6 +59,11 @@ public final class ConcurrencyLimit {
             peak = inFlight;
             return false;
         }
+        if (ofPeer) {
+            requests.resize(inFlight + 1);
+        } else if (!account.hasRoom(Resource.RESPONSE_BYTES) || !requests.tryGrow(1)) {
+            return false;
+        }
         inFlight++;
         peak = Math.max(peak, inFlight);
         return true;
@@ -57,6 +72,7 @@ public final class ConcurrencyLimit {
     /** One has ended. */
     public synchronized void ended(long tookNanos, long nowNanos) {
         inFlight--;
+        requests.release(1);
         if (!windowOpen) {
             windowOpen = true;
             windowStartNanos = nowNanos;

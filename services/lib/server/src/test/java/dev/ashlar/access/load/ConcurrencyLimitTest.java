@@ -2,12 +2,18 @@ package dev.ashlar.access.load;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ConcurrencyLimitTest {
     private static final long MS = 1_000_000;
 
-    private final ConcurrencyLimit limit = new ConcurrencyLimit(4, 100, 50 * MS);
+    private final Account account = new Budget(new Budget.Sizes(1 << 20, 1 << 20, 1 << 20, 100)).defaultAccount();
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(4, 100, 50 * MS, account);
     private long now;
 
     @Test
@@ -60,5 +66,26 @@ class ConcurrencyLimitTest {
                 }
             }
         }
+    }
+
+    @Test
+    void theRequestsOfBothPortsShareOneMaximum() {
+        Reservation ofEtcd = account.tryReserve(Resource.REQUESTS, 99).orElseThrow();
+
+        assertThat(limit.tryBegin(false)).isTrue();
+        assertThat(limit.tryBegin(false)).isFalse();
+        assertThat(ofEtcd.tryGrow(1)).isFalse();
+        limit.ended(MS, MS);
+        assertThat(ofEtcd.tryGrow(1)).isTrue();
+    }
+
+    @Test
+    void noRequestBeginsWhileUnsentResponsesFillTheAccount() {
+        Reservation unsent = account.empty(Resource.RESPONSE_BYTES);
+        unsent.resize(1 << 20);
+
+        assertThat(limit.tryBegin(false)).isFalse();
+        unsent.close();
+        assertThat(limit.tryBegin(false)).isTrue();
     }
 }

@@ -13,27 +13,41 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.RequestDeadlines;
+import dev.ashlar.store.kv.Item;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.kv.KvSubmission;
+import dev.ashlar.store.kv.TxnResult;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /** Executor of commands on the store that leads their shard, for its own clients and for other stores. On event loops. */
 @Singleton
 public class LocalCommands {
+    /** The values in a result exist as themselves, as JSON and in the buffer of the connection. */
+    private static final int RESULT_COPIES = 3;
+
     private final Vertx vertx;
     private final Replicas replicas;
     private final RequestDeadlines deadlines;
     private final LeaderLookups lookups;
+    private final Account account;
 
     @Inject
-    LocalCommands(Vertx vertx, Replicas replicas, RequestDeadlines deadlines, LeaderLookups lookups) {
+    LocalCommands(
+            Vertx vertx, Replicas replicas, RequestDeadlines deadlines, LeaderLookups lookups, StoreMemory memory) {
+        this.account = memory.budget().defaultAccount();
         this.vertx = vertx;
         this.replicas = replicas;
         this.deadlines = deadlines;
@@ -50,12 +64,12 @@ public class LocalCommands {
         if (replica == null || !replica.leads()) {
             return Optional.empty();
         }
-        Collector collector = new Collector(vertx.getOrCreateContext(), calls.size());
+        Collector collector = new Collector(vertx.getOrCreateContext(), calls.size(), account);
         deadlines.add(collector, System.nanoTime());
         for (int i = 0; i < calls.size(); i++) {
             KvCallback told = collector.callback(i);
             try {
-                submit(replica, calls.get(i), told);
+                submit(replica, calls.get(i), told, collector);
             } catch (ApiException refused) {
                 // The commands before it are submitted already.
                 told.applied(new KvResult.Rejected(refused.code(), refused.getMessage()));
@@ -64,11 +78,11 @@ public class LocalCommands {
         return Optional.of(collector.all.future());
     }
 
-    private void submit(Replica replica, CommandCall call, KvCallback told) {
+    private void submit(Replica replica, CommandCall call, KvCallback told, Collector collector) {
         if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
             lookups.delete(replica, range, call.idempotencyKey(), replicas.format(), told);
         } else if (call.command() instanceof KvCommand.Txn txn && LeaderLookups.isRead(call)) {
-            lookups.read(replica, txn, told);
+            read(replica, txn, told, collector);
         } else if (call.command() instanceof KvCommand.FindLocks question) {
             lookups.find(replica, question, told);
         } else {
@@ -83,14 +97,64 @@ public class LocalCommands {
         }
     }
 
+    /**
+     * Runs a transaction that only reads. A result without room is dropped at once. A lone transaction then waits for room and
+     * reads again; one in a batch is refused, since the others would wait for it.
+     */
+    private void read(Replica replica, KvCommand.Txn txn, KvCallback told, Collector collector) {
+        lookups.read(replica, txn, new KvCallback() {
+            @Override
+            public void applied(KvResult result) {
+                long bytes = memoryOf(result);
+                if (bytes == 0 || collector.memory.tryGrow(bytes)) {
+                    told.applied(result);
+                } else if (collector.told.length > 1) {
+                    told.failed(Command.Failure.OVERLOADED);
+                } else {
+                    var unused = account.reserve(Resource.RESPONSE_BYTES, bytes, Limits.MEMORY_WAIT_MS)
+                            .whenComplete((room, late) -> {
+                                if (late == null) {
+                                    collector.memory.absorb(room);
+                                    lookups.read(replica, txn, told);
+                                } else {
+                                    told.failed(Command.Failure.OVERLOADED);
+                                }
+                            });
+                }
+            }
+
+            @Override
+            public void failed(Command.Failure failure) {
+                told.failed(failure);
+            }
+        });
+    }
+
+    /** The memory that a result needs until it is sent; 0 for a short one. */
+    private static long memoryOf(KvResult result) {
+        long bytes = 0;
+        if (result instanceof KvResult.TxnDone done) {
+            for (TxnResult step : done.results()) {
+                if (step instanceof TxnResult.Got(Optional<Item> item) && item.isPresent()) {
+                    bytes += item.get().value().length;
+                }
+            }
+        }
+        return bytes <= Budget.UNRESERVED_BYTES ? 0 : RESULT_COPIES * bytes;
+    }
+
     /** Collects results from the engine thread, and hands all of them to the event loop at once. */
     private static final class Collector extends Deadlines.Entry {
         private final Context context;
         private final GroupResult[] told;
         private final AtomicInteger missing;
+        /** The memory of the results of reads. A log entry has a limit for the results of its commands. */
+        private final Reservation memory;
+
         private final Promise<List<GroupResult>> all = Promise.promise();
 
-        Collector(Context context, int count) {
+        Collector(Context context, int count, Account account) {
+            this.memory = account.empty(Resource.RESPONSE_BYTES);
             this.context = context;
             this.told = new GroupResult[count];
             this.missing = new AtomicInteger(count);
@@ -137,7 +201,9 @@ public class LocalCommands {
                 }
                 Arrays.fill(told, null);
             }
-            all.complete(results);
+            try (memory) {
+                all.complete(results);
+            }
         }
     }
 }

@@ -94,6 +94,11 @@ final class BatchPipe {
         return order.size() >= WINDOW_ITEMS || bytes >= WINDOW_BYTES;
     }
 
+    /** Size of the writes that have no answer yet. */
+    long bytes() {
+        return bytes;
+    }
+
     boolean isEmpty() {
         return order.isEmpty();
     }

@@ -16,10 +16,14 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.filter.Permission;
+import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Bodies;
@@ -172,6 +176,8 @@ public class BatchRoute {
         private final Lines lines = new Lines(LINE_BYTES_MAX);
         private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, this::flush);
         private StringBuilder out = new StringBuilder();
+        private final Account account;
+        private final Reservation memory;
         private boolean begun;
         private boolean ended;
         private boolean over;
@@ -181,6 +187,8 @@ public class BatchRoute {
             this.response = request.response();
             this.shards = shards;
             this.fence = fence;
+            this.account = ConnectionMemory.of(request).account();
+            this.memory = account.empty(Resource.REQUEST_BYTES);
         }
 
         void start() {
@@ -273,10 +281,14 @@ public class BatchRoute {
             if (over || ended) {
                 return;
             }
+            // Writes that are read already count in any case. Without room for more, the stream waits for their
+            // answers.
+            memory.resize(2 * pipe.bytes());
+            boolean hasRoom = pipe.isEmpty() || account.hasRoom(Resource.REQUEST_BYTES, LINE_BYTES_MAX);
             if (response.writeQueueFull()) {
                 request.pause();
                 response.drainHandler(drained -> breathe());
-            } else if (pipe.full()) {
+            } else if (!hasRoom || pipe.full()) {
                 request.pause();
             } else {
                 request.resume();
@@ -287,6 +299,7 @@ public class BatchRoute {
             if (!over) {
                 over = true;
                 pipe.stop();
+                memory.close();
                 streams.release();
             }
         }

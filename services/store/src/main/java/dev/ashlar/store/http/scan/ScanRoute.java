@@ -14,6 +14,7 @@ import jakarta.inject.Singleton;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -24,9 +25,13 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.JsonText;
@@ -46,15 +51,15 @@ import dev.ashlar.store.membership.Membership;
  *       last.
  * </ol>
  *
- * <p>At most a few scans run at a time, each until the client has taken its last page: so memory is bounded by a page
- * for each. Others wait ({@link ScanLine}). Pages are read, and become text, on threads of their own; event loops pass
- * them on in small pieces.
+ * <p>Each page reserves the memory of a full page before it is read, and keeps its real size until the client has received it.
+ * Pages are read, and become text, on threads of their own; event loops pass them on in small pieces.
  */
 @Singleton
 public class ScanRoute {
-    private static final int SCANS_MAX = 8;
-    private static final int WAITING_MAX = 256;
-    private static final long WAIT_MS = 5_000;
+    /** A page exists as items and as text. */
+    private static final int PAGE_COPIES = 2;
+
+    private static final long RETRY_MS = 200;
     private static final int NDJSON_PAGE_ITEMS = 500;
 
     private final Vertx vertx;
@@ -64,7 +69,6 @@ public class ScanRoute {
     private final ObjectMapper json;
     private final AccessRoute access;
     private final ScanThreads threads;
-    private final ScanLine line = new ScanLine(SCANS_MAX, WAITING_MAX);
 
     @Inject
     ScanRoute(
@@ -118,13 +122,20 @@ public class ScanRoute {
         }
         Round round = new Round(request, vertx.getOrCreateContext());
         if (lines) {
-            round.enter(() -> {
-                request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
-                round.stream(inPages(scan));
-            });
+            request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
+            round.stream(inPages(scan));
         } else {
-            round.enter(() -> round.page(scan));
+            round.page(scan);
         }
+    }
+
+    /** Reserves the memory of the largest page that a scan can have. */
+    private static Future<Reservation> reservePage(HttpServerRequest request, ScanRequest scan, long pageBytesMax) {
+        long itemBytes = 2L * Limits.KEY_BYTES_MAX + (scan.keysOnly() ? 0 : Limits.VALUE_BYTES_MAX);
+        return MemoryWait.reserve(
+                ConnectionMemory.of(request).account(),
+                Resource.RESPONSE_BYTES,
+                PAGE_COPIES * Math.min(pageBytesMax, scan.limit() * itemBytes));
     }
 
     /** A stream goes on to the end of the range: {@code limit} is for pages, which have a cursor. */
@@ -157,6 +168,18 @@ public class ScanRoute {
         HttpServerRequest request = routing.request();
         int shard = shard(routing.pathParam("shard"));
         ScanRequest scan = ScanParameters.parse(request.query());
+        long pageBytesMax = Math.max(ShardsMerge.shareBytes(map.shards()), Limits.VALUE_BYTES_MAX);
+        reservePage(request, scan, pageBytesMax)
+                .onSuccess(memory -> {
+                    ConnectionMemory.of(request).holdUntilEnd(memory);
+                    if (!request.response().closed()) {
+                        shardPage(request, shard, scan, memory);
+                    }
+                })
+                .onFailure(late -> ProblemAnswer.send(request, problem(late)));
+    }
+
+    private void shardPage(HttpServerRequest request, int shard, ScanRequest scan, Reservation memory) {
         Context context = vertx.getOrCreateContext();
         boolean frames = ShardPages.FRAMES.equals(request.getHeader(HttpHeaders.ACCEPT));
         var unused = pages.localPage(shard, scan)
@@ -165,6 +188,7 @@ public class ScanRoute {
                     if (failed != null) {
                         ProblemAnswer.send(request, problem(failed));
                     } else {
+                        memory.resize(page.length());
                         HttpServerResponse response = request.response();
                         pages.shardTimeMs(shard)
                                 .ifPresent(timeMs -> response.putHeader(Headers.SHARD_TIME_MS, Long.toString(timeMs)));
@@ -199,14 +223,15 @@ public class ScanRoute {
                 : new ApiException(ErrorCode.INTERNAL, "the scan failed: " + cause.getMessage());
     }
 
-    /** One scan of a client, with its place in the line. On the event loop of its connection. */
+    /** One scan of a client. On the event loop of its connection. */
     private final class Round {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
         private final Context context;
         private final PageWriter writer;
-        private Runnable begin = () -> {};
-        private long timer = -1;
+        /** The memory of the page that is being sent. */
+        private Optional<Reservation> sending = Optional.empty();
+
         private boolean over;
 
         Round(HttpServerRequest request, Context context) {
@@ -216,33 +241,6 @@ public class ScanRoute {
             response.headers().set(Headers.SERVED_BY, membership.name()).set(Headers.CONSISTENCY, Headers.LINEARIZABLE);
             this.writer = new PageWriter(vertx, request, Limits.STALLED_CLIENT_MS);
             response.closeHandler(closed -> over());
-        }
-
-        /** Begins when it is its turn. */
-        void enter(Runnable list) {
-            begin = () -> context.runOnContext(now -> {
-                vertx.cancelTimer(timer);
-                list.run();
-            });
-            timer = vertx.setTimer(WAIT_MS, late -> {
-                if (line.leave(begin)) {
-                    refuse();
-                }
-            });
-            if (!line.enter(begin)) {
-                refuse();
-            }
-        }
-
-        /** It has not begun, and never will. */
-        private void refuse() {
-            over = true;
-            vertx.cancelTimer(timer);
-            if (!response.closed()) {
-                ProblemAnswer.send(
-                        request,
-                        new ApiException(ErrorCode.TOO_MANY_REQUESTS, "too many scans run at the moment", 1_000));
-            }
         }
 
         void page(ScanRequest scan) {
@@ -299,7 +297,30 @@ public class ScanRoute {
                 long leaderWaitMs,
                 Function<ScanPage, PageText> text,
                 BiConsumer<ScanPage, PageText> then) {
+            sending.ifPresent(Reservation::close);
             if (over) {
+                return;
+            }
+            reservePage(request, scan, Limits.SCAN_PAGE_BYTES_MAX)
+                    .onSuccess(memory -> read(scan, leaderWaitMs, text, then, memory))
+                    .onFailure(late -> {
+                        // A stream that has begun waits on: its client could not tell a refusal from a fault.
+                        if (response.headWritten()) {
+                            merged(scan, leaderWaitMs, text, then);
+                        } else if (!over) {
+                            fail(late);
+                        }
+                    });
+        }
+
+        private void read(
+                ScanRequest scan,
+                long leaderWaitMs,
+                Function<ScanPage, PageText> text,
+                BiConsumer<ScanPage, PageText> then,
+                Reservation memory) {
+            if (over) {
+                memory.close();
                 return;
             }
             Executor onLoop = task -> context.runOnContext(now -> task.run());
@@ -309,14 +330,24 @@ public class ScanRoute {
                             .thenAcceptAsync(
                                     body -> {
                                         if (!over) {
+                                            memory.resize(Math.min(memory.amount(), PAGE_COPIES * body.length()));
+                                            sending = Optional.of(memory);
                                             then.accept(page, body);
                                         }
                                     },
                                     onLoop))
                     .whenCompleteAsync(
                             (done, failed) -> {
-                                if (failed != null && !over) {
+                                if (failed != null
+                                        && response.headWritten()
+                                        && problem(failed).code() == ErrorCode.TOO_MANY_REQUESTS) {
+                                    memory.close();
+                                    vertx.setTimer(RETRY_MS, later -> merged(scan, leaderWaitMs, text, then));
+                                } else if (failed != null && !over) {
                                     fail(failed);
+                                }
+                                if (over) {
+                                    memory.close();
                                 }
                             },
                             onLoop);
@@ -334,13 +365,8 @@ public class ScanRoute {
         }
 
         private void over() {
-            if (!over) {
-                over = true;
-                vertx.cancelTimer(timer);
-                if (!line.leave(begin)) {
-                    line.ended();
-                }
-            }
+            over = true;
+            sending.ifPresent(Reservation::close);
         }
     }
 }

@@ -15,6 +15,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.Forwarded;
@@ -189,6 +190,9 @@ public class ShardPages {
     private ScanPage read(int shard, Forwarded result) {
         if (!(result instanceof Forwarded.Answered answer)) {
             throw LeaderWait.noLeader(shard, "the store that leads it gave no answer");
+        }
+        if (answer.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
+            throw MemoryWait.refusal();
         }
         if (answer.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");

@@ -13,8 +13,12 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.replica.Replica;
@@ -49,7 +53,7 @@ public class HistoryRoute {
     private void handle(HttpServerRequest request, String shard) {
         QueryString query = QueryString.parse(request.query(), Set.of("after", "bytes"));
         String after = query.text("after");
-        if (!shard.matches("\\d{1,4}") || !after.matches("\\d{1,19}")) {
+        if (!shard.matches("\\d{1,4}") || !after.matches("\\d{1,18}")) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "no such shard or revision");
         }
         int bytes = query.number("bytes", 1, BYTES_MAX, BYTES_MAX);
@@ -57,8 +61,15 @@ public class HistoryRoute {
         if (replica == null) {
             throw new ApiException(ErrorCode.NO_LEADER, "there is no replica of shard " + shard + " here", 1_000);
         }
-        vertx.executeBlocking(
-                        () -> replica.kv().history(Long.parseLong(after), bytes).encode(), false)
+        long revision = Long.parseLong(after);
+        // One row may exceed the size that was asked for, and the rows exist twice.
+        MemoryWait.reserve(ConnectionMemory.of(request).account(), Resource.RESPONSE_BYTES, 2L * (bytes + BYTES_MAX))
+                .onSuccess(memory -> send(request, replica, revision, bytes, memory))
+                .onFailure(late -> ProblemAnswer.send(request, MemoryWait.refusal()));
+    }
+
+    private void send(HttpServerRequest request, Replica replica, long after, int bytes, Reservation memory) {
+        vertx.executeBlocking(() -> replica.kv().history(after, bytes).encode(), false)
                 .onComplete(read -> {
                     if (read.succeeded() && !request.response().closed()) {
                         request.response().end(Buffer.buffer(read.result()));
@@ -68,6 +79,7 @@ public class HistoryRoute {
                                 : "it failed";
                         ProblemAnswer.send(request, new ApiException(ErrorCode.INTERNAL, "no history: " + why));
                     }
+                    memory.close();
                 });
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import dev.ashlar.launch.ClusterPlan;
+import dev.ashlar.launch.JvmFlags;
 import dev.ashlar.launch.Ports;
 import dev.ashlar.launch.Service;
 
@@ -50,11 +51,12 @@ final class ProcessPlan {
         // Small segments, so that a test of some minutes sees segments being rotated and deleted.
         environment.put("ASHLAR_WAL_SEGMENT_BYTES", Integer.toString(8 << 20));
         settings.apply(name, environment);
+        List<String> command = new ArrayList<>(ServiceCommand.of(settings.build(), service, settings.start()));
+        if (service == Service.STORE) {
+            settings.storeHeapMib()
+                    .ifPresent(mib -> command.set(command.indexOf(JvmFlags.heap(service)), "-Xmx" + mib + "m"));
+        }
         return new ServerProcess(
-                name,
-                cluster.ports().of(service, ordinal),
-                ServiceCommand.of(settings.build(), service, settings.start()),
-                environment,
-                logs.resolve(name + ".log"));
+                name, cluster.ports().of(service, ordinal), command, environment, logs.resolve(name + ".log"));
     }
 }

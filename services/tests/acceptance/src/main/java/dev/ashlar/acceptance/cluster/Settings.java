@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.cluster;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import javax.net.ssl.SSLContext;
 
 import dev.ashlar.launch.Programs;
@@ -38,6 +39,11 @@ public interface Settings {
     /** The trusted certificates for status queries; empty when the API does not use TLS. */
     default Optional<SSLContext> trust() {
         return Optional.empty();
+    }
+
+    /** The heap of the stores, when it is not that of {@code ashlar dev}. */
+    default OptionalInt storeHeapMib() {
+        return OptionalInt.empty();
     }
 
     /** How the JVMs start. */

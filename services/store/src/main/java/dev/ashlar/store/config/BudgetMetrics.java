@@ -1,0 +1,40 @@
+package dev.ashlar.store.config;
+
+import java.util.Locale;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quarkus.runtime.StartupEvent;
+
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
+
+/** Metrics of the store's {@link Budget}, for each resource. */
+@Singleton
+class BudgetMetrics {
+    void register(@Observes StartupEvent started, StoreMemory memory, MeterRegistry registry) {
+        Budget budget = memory.budget();
+        for (Resource resource : Resource.values()) {
+            String name = resource.name().toLowerCase(Locale.ROOT);
+            Gauge.builder("ashlar_budget_capacity", budget, all -> all.capacity(resource))
+                    .description("Amount of a resource that all clients together may use")
+                    .tag("resource", name)
+                    .register(registry);
+            Gauge.builder("ashlar_budget_reserved", budget, all -> all.reserved(resource))
+                    .description("Amount of a resource that clients use now")
+                    .tag("resource", name)
+                    .register(registry);
+            Gauge.builder("ashlar_budget_waiting", budget, all -> all.waiting(resource))
+                    .description("Requests that wait for a resource")
+                    .tag("resource", name)
+                    .register(registry);
+            FunctionCounter.builder("ashlar_budget_evicted", budget, all -> all.evicted(resource))
+                    .description("Stalled clients that lost their request because others needed the resource")
+                    .tag("resource", name)
+                    .register(registry);
+        }
+    }
+}
