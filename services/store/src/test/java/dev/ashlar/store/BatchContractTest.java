@@ -132,15 +132,14 @@ class BatchContractTest extends Contract {
         assertThat(answers.get(1)).contains("\"status\":413", "\"line\":2", "\"key\":\"long/2\"");
     }
 
-    /** A recipe with jq makes one key of all those that differ in bytes which are not UTF-8. */
     @Test
-    void aKeyThatAProgramHasDestroyedIsRefusedInAStream() throws Exception {
+    void aStreamTakesAKeyWithTheReplacementCharacterAsPutDoes() throws Exception {
         String lines = "{\"op\":\"put\",\"key\":\"lost/\ufffda\",\"text\":\"one\"}\n"
                 + "{\"op\":\"delete\",\"key\":\"lost/\ufffda\"}\n";
         List<String> answers =
                 post("/v1/batch", lines, "Content-Type", NDJSON).body().lines().toList();
-        assertThat(answers.get(0)).contains("\"status\":400", "\"line\":1", "U+FFFD");
-        assertThat(answers.get(1)).contains("\"status\":404");
+        assertThat(answers.get(0)).contains("\"status\":201");
+        assertThat(answers.get(1)).contains("\"status\":204");
         assertThat(send("PUT", "/v1/kv/lost/%EF%BF%BDa", "meant").statusCode()).isEqualTo(201);
     }
 

@@ -32,7 +32,6 @@ import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**
@@ -49,9 +48,6 @@ import dev.ashlar.store.membership.ClusterMap;
  */
 @Singleton
 public class BatchRoute {
-    /** What jq and others write for bytes that are not UTF-8. Streams often come from such programs. */
-    private static final char REPLACED = '\uFFFD';
-
     private static final int STREAMS_MAX = 32;
     /** A value in base64, a key in escapes, and the names of the fields. */
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
@@ -243,12 +239,6 @@ public class BatchRoute {
             begun = true;
             try {
                 CommandCall call = BatchItem.parse(JsonFields.parse(line, "the line", BatchItem.FIELDS), fence);
-                if (call.command() instanceof KvCommand.Put put && put.key().indexOf(REPLACED) >= 0) {
-                    throw new ApiException(
-                            ErrorCode.INVALID_ARGUMENT,
-                            "the key holds U+FFFD, by which programs replace what is not UTF-8: several keys may have become"
-                                    + " this one. If it is meant, write it by PUT");
-                }
                 offer(request, pipe, call, lines.number(), shards);
             } catch (ApiException refused) {
                 pipe.refused(new BatchPipe.Origin(lines.number(), JsonFields.keyIn(line)), refused);
