@@ -25,10 +25,21 @@ public final class WatchCheck {
 
     /** The violations, as text; empty when there are none. */
     public static List<String> problems(List<List<Seen>> watches, List<Operation> operations, int shards) {
+        return problems(watches, operations, shards, 1);
+    }
+
+    /** The same for a history beside which locks are used. Those take revisions without events, so gaps are permitted. */
+    public static List<String> problemsBesideLocks(List<List<Seen>> watches, List<Operation> operations, int shards) {
+        return problems(watches, operations, shards, Long.MAX_VALUE);
+    }
+
+    /** @param stepMax largest difference between the revisions of two events that follow each other */
+    private static List<String> problems(
+            List<List<Seen>> watches, List<Operation> operations, int shards, long stepMax) {
         List<String> problems = new ArrayList<>();
         Map<Integer, Map<Long, Seen>> agreed = new HashMap<>();
         for (int i = 0; i < watches.size(); i++) {
-            order(i, watches.get(i), agreed, problems);
+            order(i, watches.get(i), stepMax, agreed, problems);
         }
         for (Operation operation : operations) {
             long revision = operation.writtenRevision();
@@ -46,11 +57,11 @@ public final class WatchCheck {
     }
 
     private static void order(
-            int watch, List<Seen> events, Map<Integer, Map<Long, Seen>> agreed, List<String> problems) {
+            int watch, List<Seen> events, long stepMax, Map<Integer, Map<Long, Seen>> agreed, List<String> problems) {
         Map<Integer, Long> last = new HashMap<>();
         for (Seen event : events) {
             Long before = last.put(event.shard(), event.revision());
-            if (before != null && event.revision() != before + 1) {
+            if (before != null && (event.revision() <= before || event.revision() - before > stepMax)) {
                 problems.add("watch " + watch + ": revision " + before + " of shard " + event.shard()
                         + " was followed by " + event);
             }

@@ -146,7 +146,7 @@ class LastReleaseTest {
         }
         assertThat(HistoryCheck.of(history, SIZE.shards()).problems()).isEmpty();
         eventually("the watch to report every write", () -> assertThat(
-                        WatchCheck.problems(List.of(watch.seen()), history.all(), SIZE.shards()))
+                        WatchCheck.problemsBesideLocks(List.of(watch.seen()), history.all(), SIZE.shards()))
                 .isEmpty());
         assertThat(watch.complaints()).isEmpty();
         assertThat(OnceWriter.problems(watch.seen(), history)).isEmpty();

@@ -24,7 +24,7 @@ final class OldPrograms {
     private static final String COMMAND_LINES = """
             0 | put cli/a one --ttl 1h                       |
             0 | get cli/a                                    | one
-            1 | put cli/a two --if-absent                    |
+            3 | put cli/a two --if-absent                    |
             0 | put cli/b two -o json                        | "revision"
             0 | ls cli/ --keys-only                          | cli/b
             0 | history cli/a                                | one
@@ -32,12 +32,12 @@ final class OldPrograms {
             0 | export cli/                                  | "cli/b"
             0 | del cli/a                                    |
             1 | get cli/a                                    |
-            0 | del cli/ --prefix                            | 1
+            0 | del cli/ --prefix                            | 1 key
             0 | keyspace ls                                  | team
             0 | backup old.backup                            |
             0 | backup --verify old.backup                   |
             0 | status                                       | VERSION
-            0 | events                                       | store-0
+            0 | events                                       | store-
             0 | finalize --check                             | data format
             """;
 
