@@ -122,7 +122,8 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     }
 
     private static Message post(String name, MultiMap headers, byte[] body) {
-        return new Message(HttpMethod.POST, EtcdRoute.PATH + name, headers, Buffer.buffer(body));
+        return new Message(
+                HttpMethod.POST, EtcdRoute.PATH + name, headers, Buffer.buffer(body), name.equals(EtcdRoute.CHANGES));
     }
 
     @Override

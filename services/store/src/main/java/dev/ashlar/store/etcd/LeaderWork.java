@@ -2,6 +2,7 @@ package dev.ashlar.store.etcd;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -295,16 +296,18 @@ class LeaderWork {
         if (!Work.isSerializable(request)) {
             return confirmed(replica);
         }
-        return replica.leads()
+        // A new leader may not have applied a revision or a keyspace that its predecessor has acknowledged.
+        BooleanSupplier hasRevision = () -> replica.kv()
+                .keyspaces()
+                .get(number)
+                .filter(keyspace -> keyspace.revision() >= Work.revisionNeeded(request))
+                .isPresent();
+        return replica.leads() && hasRevision.getAsBoolean()
                 ? Future.succeededFuture()
-                : confirmed(replica).recover(behind -> {
-                    boolean hasRevision = replica.kv()
-                            .keyspaces()
-                            .get(number)
-                            .filter(keyspace -> keyspace.revision() >= Work.revisionNeeded(request))
-                            .isPresent();
-                    return hasRevision && !replica.stopped() ? Future.succeededFuture() : Future.failedFuture(behind);
-                });
+                : confirmed(replica)
+                        .recover(behind -> hasRevision.getAsBoolean() && !replica.stopped()
+                                ? Future.succeededFuture()
+                                : Future.failedFuture(behind));
     }
 
     private Future<Void> confirmed(Replica replica) {

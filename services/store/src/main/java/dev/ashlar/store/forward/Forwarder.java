@@ -116,7 +116,11 @@ public class Forwarder {
             Protocol.Message message,
             BooleanSupplier isAbandoned,
             Consumer<Forwarded> result) {
-        ReservedBody body = new ReservedBody(memory, !message.headers().contains(BATCHED_CALLS));
+        // The small calls of a batch must not wait for the memory of a large one. The leader has reserved that
+        // response,
+        // and few batches are in flight.
+        boolean mayWait = !message.holdsMemory() && !message.headers().contains(BATCHED_CALLS);
+        ReservedBody body = new ReservedBody(memory, mayWait ? Limits.WRITE_TIMEOUT_MS : 0);
         exchange(shard, address, message, isAbandoned, body::read, forwarded -> {
             try (body) {
                 result.accept(forwarded);

@@ -30,8 +30,13 @@ public interface Protocol<Q, R> {
      * HTTP request to another store.
      *
      * @param body null when there is none
+     * @param holdsMemory whether the caller has reserved memory for the response. Waiting for more could deadlock
      */
-    record Message(HttpMethod method, String uri, MultiMap headers, Buffer body) {}
+    record Message(HttpMethod method, String uri, MultiMap headers, Buffer body, boolean holdsMemory) {
+        public Message(HttpMethod method, String uri, MultiMap headers, Buffer body) {
+            this(method, uri, headers, body, false);
+        }
+    }
 
     Effect effect(Q request);
 

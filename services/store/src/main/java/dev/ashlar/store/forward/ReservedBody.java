@@ -3,15 +3,14 @@ package dev.ashlar.store.forward;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -23,43 +22,43 @@ final class ReservedBody implements AutoCloseable {
     private static final int COPIES = 3;
 
     private final Account memory;
-    private final boolean mayWait;
+    private final long waitMs;
     private Optional<CompletableFuture<Reservation>> reservation = Optional.empty();
 
-    /**
-     * @param mayWait false for a batch, whose small calls must not wait for the memory of a large one. Its response is counted
-     *     at once: the leader has reserved it, and few batches are in flight
-     */
-    ReservedBody(Account memory, boolean mayWait) {
-        this.mayWait = mayWait;
+    /** @param waitMs how long to wait for room; 0 counts the body at once, even beyond the budget */
+    ReservedBody(Account memory, long waitMs) {
         this.memory = memory;
+        this.waitMs = waitMs;
     }
 
-    /** Reads the body. Fails when the connection breaks, or when the budget has no room within the write timeout. */
+    /** Reads the body. Fails when the connection breaks, or when the budget has no room in time. */
     Future<Buffer> read(HttpClientResponse response) {
-        Future<Buffer> body = response.body();
         String length = response.getHeader(HttpHeaders.CONTENT_LENGTH);
         long bytes =
                 length == null || response.request().getMethod().equals(HttpMethod.HEAD) ? 0 : Long.parseLong(length);
-        if (bytes > Budget.SMALL_BYTES && !mayWait) {
+        if (bytes <= Budget.SMALL_BYTES) {
+            return response.body();
+        }
+        if (waitMs == 0) {
             Reservation counted = memory.empty(Resource.RESPONSE_BYTES);
             counted.resize(COPIES * bytes);
             reservation = Optional.of(CompletableFuture.completedFuture(counted));
-        } else if (bytes > Budget.SMALL_BYTES) {
-            Context context = Vertx.currentContext();
-            response.pause();
-            CompletableFuture<Reservation> room =
-                    memory.reserve(Resource.RESPONSE_BYTES, COPIES * bytes, Limits.WRITE_TIMEOUT_MS);
-            reservation = Optional.of(room);
-            Future.fromCompletionStage(room, context).onComplete(reserved -> {
-                if (reserved.succeeded()) {
-                    response.resume();
-                } else {
-                    response.request().connection().close();
-                }
-            });
+            return response.body();
         }
-        return body;
+        Promise<Buffer> body = Promise.promise();
+        response.pause().exceptionHandler(body::tryFail);
+        CompletableFuture<Reservation> room = memory.reserve(Resource.RESPONSE_BYTES, COPIES * bytes, waitMs);
+        reservation = Optional.of(room);
+        Future.fromCompletionStage(room, Vertx.currentContext()).onComplete(reserved -> {
+            if (reserved.succeeded()) {
+                response.body().onComplete(body::tryComplete, body::tryFail);
+            } else {
+                // Without a reader the body is discarded. The connection may serve another request already.
+                body.tryFail(reserved.cause());
+            }
+            response.resume();
+        });
+        return body.future();
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.etcd.proto.ForwardedAnswer;
 import dev.ashlar.etcd.proto.ForwardedAnswers;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -54,6 +55,14 @@ class EtcdProtocolTest {
         assertThat(protocol.batchBytes(request(EtcdRoute.PART, GET.message()))).isEmpty();
         assertThat(protocol.encode(0, List.of(list)).uri()).isEqualTo("/internal/v1/etcd/RANGE");
         assertThat(protocol.encode(0, List.of(PUT, PUT)).uri()).isEqualTo("/internal/v1/etcd/CALLS");
+    }
+
+    @Test
+    void onlyAReadOfChangesHoldsTheMemoryForItsResponse() {
+        EtcdProtocol.Request changes = request(EtcdRoute.CHANGES, ChangesRequest.getDefaultInstance());
+
+        assertThat(protocol.encode(0, List.of(changes)).holdsMemory()).isTrue();
+        assertThat(protocol.encode(0, List.of(GET)).holdsMemory()).isFalse();
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.ashlar.store.forward;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -10,6 +11,8 @@ import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import org.junit.jupiter.api.AfterEach;
@@ -114,6 +117,49 @@ class ForwarderTest {
                         Forwarded.Answered.class,
                         response -> assertThat(response.body().length()).isEqualTo(1 << 20));
         when(() -> budget.reserved(Resource.RESPONSE_BYTES) == 0).get(SECONDS_MAX, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void aCallerThatHoldsMemoryDoesNotWaitForMore() throws Exception {
+        answer = "x".repeat(1 << 20);
+        answersAfterMs = 1;
+        String address = "127.0.0.1:" + server();
+        Protocol.Message message =
+                new Protocol.Message(HttpMethod.GET, "/", MultiMap.caseInsensitiveMultiMap(), null, true);
+        CompletableFuture<Forwarded> result = new CompletableFuture<>();
+        budget.defaultAccount().empty(Resource.RESPONSE_BYTES).resize(2 << 20);
+
+        vertx.runOnContext(now -> forwarder(vertx).send(3, address, message, () -> false, result::complete));
+
+        assertThat(result.get(SECONDS_MAX, TimeUnit.SECONDS)).isInstanceOf(Forwarded.Answered.class);
+    }
+
+    @Test
+    void aResponseWithoutRoomFailsAndLeavesItsConnectionToOthers() throws Exception {
+        answer = "x".repeat(1 << 20);
+        answersAfterMs = 1;
+        int port = server();
+        budget.defaultAccount().empty(Resource.RESPONSE_BYTES).resize(2 << 20);
+        HttpClient client = vertx.createHttpClient(new HttpClientOptions().setMaxPoolSize(1));
+
+        assertThat(get(client, port, new ReservedBody(budget.peers(), 1)))
+                .failsWithin(SECONDS_MAX, TimeUnit.SECONDS)
+                .withThrowableThat()
+                .withRootCauseInstanceOf(TimeoutException.class);
+
+        assertThat(get(client, port, new ReservedBody(budget.peers(), 0))
+                        .get(SECONDS_MAX, TimeUnit.SECONDS)
+                        .length())
+                .isEqualTo(1 << 20);
+        assertThat(closed).isNotDone();
+    }
+
+    private CompletableFuture<Buffer> get(HttpClient client, int port, ReservedBody body) {
+        CompletableFuture<Buffer> read = new CompletableFuture<>();
+        vertx.runOnContext(now -> client.request(HttpMethod.GET, port, "127.0.0.1", "/")
+                .compose(request -> request.send().compose(body::read))
+                .onComplete(read::complete, read::completeExceptionally));
+        return read;
     }
 
     private CompletableFuture<Void> when(BooleanSupplier condition) {
