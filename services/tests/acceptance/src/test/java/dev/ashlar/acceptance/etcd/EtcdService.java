@@ -21,7 +21,11 @@ final class EtcdService implements AutoCloseable {
 
     /** Host and port. */
     String address() {
-        return "127.0.0.1:" + server.getLocalPort();
+        return "127.0.0.1:" + port();
+    }
+
+    int port() {
+        return server.getLocalPort();
     }
 
     /** Restarts the stores one by one, as a rolling update does, and runs a check after each. */

@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.etcd;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,6 +22,21 @@ final class Guide {
                 .matcher(Files.readString(LocalCluster.home().resolve("docs/etcd-programs.md")));
         assertThat(block.find()).as("a block that begins with %s", beginning).isTrue();
         return block.group(1);
+    }
+
+    /** Makes the tokens of the guide, and declares its keyspaces as the ConfigMap of {@code make keyspace} does. */
+    static Secrets setUp(Path directory) throws IOException, InterruptedException {
+        String commands = block("make keyspace");
+        Matcher tokens = Pattern.compile("make-tokens secret (.*) \\| sh").matcher(commands);
+        assertThat(tokens.find()).as("make-tokens in %s", commands).isTrue();
+        Secrets secrets = Secrets.make(directory, tokens.group(1).split(" "));
+        Files.createDirectories(secrets.keyspaces());
+        Matcher keyspace =
+                Pattern.compile("make keyspace NAME=(\\S+) QUOTA=(\\S+)").matcher(commands);
+        while (keyspace.find()) {
+            Files.writeString(secrets.keyspaces().resolve(keyspace.group(1)), keyspace.group(2));
+        }
+        return secrets;
     }
 
     /** The program in a variable of the environment. Skips the test without one. */

@@ -1,8 +1,10 @@
 package dev.ashlar.acceptance.etcd;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Test;
@@ -30,7 +32,12 @@ class KeyspaceTokensTest {
 
     @Test
     void aTokenForAKeyspaceCountsThereAlone() throws Exception {
-        Secrets made = Secrets.make(secrets, "admin:admin@team-a", "writer:write@team-a", "reader:read@team-a:shop/");
+        Secrets made = Secrets.make(
+                secrets,
+                "admin:admin@team-a",
+                "writer:write@team-a",
+                "reader:read@team-a:shop/",
+                "app:write@team-a:app/");
         tokens = made.tokens();
         try (LocalCluster cluster =
                 LocalCluster.start("keyspace-tokens", new ClusterSize(1, 1, 1), made.withTokens())) {
@@ -84,12 +91,105 @@ class KeyspaceTokensTest {
                                 .output())
                         .contains("the role admin");
             }
+
+            theTokenSelectsItsKeyspaceAtAnAddress(store);
+            aCallerWithoutATokenLearnsNoKeyspace(store);
+            leasesFollowTheRightsOnKeys(store);
+            aWrongTokenShutsOutNoOtherClient(store);
         }
+    }
+
+    private void theTokenSelectsItsKeyspaceAtAnAddress(ServerProcess store) {
+        String login = "{\"name\":\"any\",\"password\":\"" + tokens.get("writer") + "\"}";
+        String token = new HostClient("127.0.0.1")
+                .call(store, "auth/authenticate", login)
+                .path("token")
+                .asText();
+
+        assertThat(new HostClient("127.0.0.1", token)
+                        .call(store, "kv/put", OTHER)
+                        .has("header"))
+                .isTrue();
+
+        assertThat(new HostClient("team-a", tokens.get("root"))
+                        .call(store, "kv/range", OTHER)
+                        .has("kvs"))
+                .isTrue();
+        assertThat(new HostClient("127.0.0.1", tokens.get("root"))
+                        .call(store, "kv/range", OTHER)
+                        .fieldNames())
+                .toIterable()
+                .containsExactly("header");
+        assertThat(new HostClient("team-b")
+                        .call(store, "auth/authenticate", login)
+                        .path("message")
+                        .asText())
+                .contains(DENIED, "'team-b:2379'");
+        assertThat(message(store, "root", "team-a", "auth/disable", "{}")).contains("this cluster has tokens");
+    }
+
+    private void aCallerWithoutATokenLearnsNoKeyspace(ServerProcess store) throws IOException {
+        HostClient existing = new HostClient("team-a");
+        HostClient missing = new HostClient("team-b");
+
+        assertThat(HealthProbe.of(store, "team-a")).isEqualTo(HealthProbe.HEALTHY);
+        assertThat(HealthProbe.of(store, "team-b")).isEqualTo(HealthProbe.HEALTHY);
+        assertThat(existing.call(store, "auth/status", "{}").path("enabled").asBoolean())
+                .isTrue();
+        for (Map.Entry<String, String> call : Map.of(
+                        "auth/status",
+                        "{}",
+                        "maintenance/status",
+                        "{}",
+                        "kv/range",
+                        KEY,
+                        "watch",
+                        "{\"progress_request\":{}}")
+                .entrySet()) {
+            assertThat(existing.call(store, call.getKey(), call.getValue()))
+                    .isEqualTo(missing.call(store, call.getKey(), call.getValue()))
+                    .asString()
+                    .doesNotContain("revision");
+        }
+    }
+
+    private void leasesFollowTheRightsOnKeys(ServerProcess store) {
+        String lease = "{\"ID\":7}";
+        String ownKey = "{\"key\":\"" + base64("app/key") + "\",\"lease\":7}";
+        assertThat(message(store, "app", "team-a", "lease/grant", "{\"ID\":7,\"TTL\":600}"))
+                .isEmpty();
+        assertThat(message(store, "reader", "team-a", "lease/grant", "{\"TTL\":600}"))
+                .isEqualTo(DENIED);
+        assertThat(message(store, "reader", "team-a", "lease/keepalive", lease)).isEqualTo(DENIED);
+        assertThat(message(store, "reader", "team-a", "lease/revoke", lease)).isEqualTo(DENIED);
+        assertThat(message(store, "app", "team-a", "kv/put", ownKey)).isEmpty();
+        assertThat(message(store, "app", "team-a", "lease/keepalive", lease)).isEmpty();
+
+        assertThat(message(store, "writer", "team-a", "kv/put", OTHER.replace("}", ",\"lease\":7}")))
+                .isEmpty();
+
+        assertThat(message(store, "app", "team-a", "kv/put", ownKey)).isEqualTo(DENIED);
+        assertThat(message(store, "app", "team-a", "lease/keepalive", lease)).isEqualTo(DENIED);
+        assertThat(message(store, "app", "team-a", "lease/revoke", lease)).isEqualTo(DENIED);
+        assertThat(message(store, "writer", "team-a", "lease/revoke", lease)).isEmpty();
+    }
+
+    private void aWrongTokenShutsOutNoOtherClient(ServerProcess store) throws IOException {
+        HostClient wrong = new HostClient("team-a", "wrong");
+        assertThat(IntStream.range(0, 1_000)
+                        .anyMatch(guess ->
+                                wrong.call(store, "kv/range", KEY).toString().contains("too many requests")))
+                .isTrue();
+
+        assertThat(message(store, "reader", "team-a", "kv/range", KEY)).isEmpty();
+        assertThat(HealthProbe.of(store, "127.0.0.1")).isEqualTo(HealthProbe.HEALTHY);
     }
 
     /** The error of a call; empty when it succeeds. */
     private String message(ServerProcess store, String caller, String keyspace, String call, String body) {
         JsonNode answer = new HostClient(keyspace, tokens.get(caller)).call(store, call, body);
-        return answer.path("message").asText();
+        return (answer.has("error") ? answer.path("error") : answer)
+                .path("message")
+                .asText();
     }
 }

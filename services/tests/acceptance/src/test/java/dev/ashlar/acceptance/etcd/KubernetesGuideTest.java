@@ -55,16 +55,26 @@ class KubernetesGuideTest {
     @Test
     void objectsAndTheirWatchOutliveAnUpdateAndAKill() throws Exception {
         String program = Guide.program("KUBE_APISERVER");
-        Secrets secrets = Secrets.make(directory, "kubernetes:admin@default");
+        Secrets secrets = Guide.setUp(directory);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
                 LocalCluster cluster =
                         LocalCluster.start("kubernetes-guide", new ClusterSize(3, 1, 1), secrets.withCertificates());
                 EtcdService service = new EtcdService(cluster);
                 LocalProcess server = apiServer(program, secrets, service)) {
             http = TlsFiles.client(TlsFiles.context(secrets.certs(), Optional.empty()));
+            cluster.await("the keyspace", () -> keys(service, secrets.tokens().get("kubernetes"))
+                    .has("header"));
             server.start();
             cluster.await(
                     "the API server", () -> status("/readyz") == 200 && status("/api/v1/namespaces/default") == 200);
+            assertThat(keys(service, secrets.tokens().get("kubernetes"))
+                            .path("count")
+                            .asLong())
+                    .isPositive();
+            assertThat(keys(service, secrets.tokens().get("root")).fieldNames())
+                    .toIterable()
+                    .as("the keys of default")
+                    .containsExactly("header");
             String version = list().path("metadata").path("resourceVersion").asText();
             Future<?> watch = threads.submit(() -> watch(version));
             Future<?> writer = threads.submit(this::write);
@@ -91,6 +101,21 @@ class KubernetesGuideTest {
             server.start();
             cluster.await("the API server again", () -> status("/readyz") == 200);
             assertThat(list().path("items").findValuesAsText("name")).containsExactlyInAnyOrderElementsOf(created);
+        }
+    }
+
+    /** Counts the keys of the keyspace that a token selects. */
+    private JsonNode keys(EtcdService service, String token) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + service.address() + "/v3/kv/range"))
+                .header("Authorization", token)
+                .POST(HttpRequest.BodyPublishers.ofString(
+                        "{\"key\":\"AA==\",\"range_end\":\"AA==\",\"count_only\":true}"))
+                .build();
+        try {
+            return json.readTree(
+                    http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 

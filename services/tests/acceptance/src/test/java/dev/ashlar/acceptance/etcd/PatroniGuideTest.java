@@ -51,6 +51,19 @@ class PatroniGuideTest {
             watchdog: {mode: 'off'}
             """;
 
+    /** Stands in for the DNS of Kubernetes, so that Patroni gets the host name of the guide. Python loads it at its start. */
+    private static final String RESOLVER = """
+            import socket
+            real = socket.getaddrinfo
+            def resolve(host, port, *rest, **named):
+                if (host, port) == ("postgres.ashlar.svc", 2379):
+                    host, port = "127.0.0.1", %d
+                return real(host, port, *rest, **named)
+            socket.getaddrinfo = resolve
+            """;
+
+    private static final String ALL_KEYS = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";
+
     private final HttpClient http = HttpClient.newHttpClient();
 
     @TempDir
@@ -60,7 +73,7 @@ class PatroniGuideTest {
     void thePrimaryStaysWhileStoresGoAndIsReplacedWhenItDies() throws Exception {
         Guide.program("PATRONI");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
-        Secrets secrets = Secrets.make(directory.resolve("secret"), "patroni:write@default");
+        Secrets secrets = Guide.setUp(directory.resolve("secret"));
         try (LocalCluster cluster =
                         LocalCluster.start("patroni-guide", new ClusterSize(3, 1, 1), secrets.withTokens());
                 EtcdService service = new EtcdService(cluster);
@@ -70,6 +83,17 @@ class PatroniGuideTest {
             cluster.await("a primary", () -> first.is("primary"));
             second.process.start();
             cluster.await("a replica", () -> second.is("replica"));
+            String root = secrets.tokens().get("root");
+            assertThat(Files.readString(first.process.log())).contains("etcd server http://postgres.ashlar.svc:2379");
+            assertThat(new HostClient("postgres", root)
+                            .call(service.port(), "kv/range", ALL_KEYS)
+                            .findValuesAsText("key"))
+                    .contains(EtcdCluster.base64("/service/shop/leader"));
+            assertThat(new HostClient("default", root)
+                            .call(service.port(), "kv/range", ALL_KEYS)
+                            .fieldNames())
+                    .toIterable()
+                    .containsExactly("header");
             first.sql("create table orders as select 'before' as item");
             Runnable leaderRenews = () -> {
                 long goal = first.renewals() + 2;
@@ -108,9 +132,9 @@ class PatroniGuideTest {
             Path configuration = Files.writeString(
                     directory.resolve(name + ".yml"),
                     Guide.block("etcd3:")
-                                    .replace("postgres.ashlar.svc:2379", service.address())
                                     .replace("TOKEN", "'" + secrets.tokens().get("patroni") + "'")
                             + REST.formatted(name, ports.http(), ports.peer(), directory, bin));
+            Files.writeString(directory.resolve("sitecustomize.py"), RESOLVER.formatted(service.port()));
             List<String> command = new ArrayList<>(List.of("env", "-C", directory.toString()));
             if (System.getProperty("user.name").equals("root")) {
                 command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups"));
@@ -119,7 +143,7 @@ class PatroniGuideTest {
             process = new LocalProcess(
                     name,
                     command,
-                    Map.of("HOME", directory.toString()),
+                    Map.of("HOME", directory.toString(), "PYTHONPATH", directory.toString()),
                     Path.of("target/acceptance-logs/patroni-guide", name + ".txt"));
         }
 

@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.etcd;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +38,11 @@ public record Secrets(Path directory, Map<String, String> tokens) {
     /** Directory with the cluster's authority and certificate. */
     Path certs() {
         return directory.resolve("certs");
+    }
+
+    /** Directory that declares keyspaces, if it exists when the cluster starts. */
+    Path keyspaces() {
+        return directory.resolve("keyspaces");
     }
 
     /** Directory with the authority of clients. */
@@ -77,6 +83,9 @@ public record Secrets(Path directory, Map<String, String> tokens) {
                 transport,
                 (name, environment) -> {
                     EtcdCluster.SETTINGS.apply(name, environment);
+                    if (name.startsWith("store-") && Files.exists(keyspaces())) {
+                        environment.put("ASHLAR_KEYSPACES_DIR", keyspaces().toString());
+                    }
                     environment.put(
                             "ASHLAR_AUTH_TOKENS_FILE",
                             directory.resolve("tokens.json").toString());
