@@ -47,7 +47,7 @@ class EtcdBackends implements Backends {
     private final EtcdBackend guest;
     private final Map<Integer, EtcdBackend> backends = new ConcurrentHashMap<>();
     private final Load load;
-    /** Names and numbers of the keyspaces as the leader has told them last, for a store without a replica. */
+    /** Names and numbers of the keyspaces as the leader has told them last, for a store without a settled replica. */
     private volatile Map<String, Integer> told = Map.of();
 
     @Inject
@@ -79,7 +79,7 @@ class EtcdBackends implements Backends {
             Optional<Replica> replica = local.replica();
             if (replica.isPresent()) {
                 VisibleKeyspaces keyspaces = replica.get().kv().keyspaces();
-                backends.keySet().removeIf(number -> keyspaces.get(number).isEmpty());
+                backends.keySet().removeIf(keyspaces::wasDeleted);
                 backends.forEach((number, backend) -> keyspaces.entry(number).ifPresent(entry -> backend.load()
                         .limit(Load.requestsPerS(entry))));
             }
@@ -154,7 +154,7 @@ class EtcdBackends implements Backends {
         if (known.isPresent()) {
             return Future.succeededFuture(known.get());
         }
-        Future<?> heard = local.replica().isPresent()
+        Future<?> heard = local.isSettled()
                 ? leader.position(Keyspaces.DEFAULT).compose(newest -> local.applied(newest.getRaftAppliedIndex()))
                 : leader.report().onSuccess(this::tell);
         return heard.map(now -> known(name).orElseThrow(EtcdError.NO_KEYSPACE::exception));
@@ -165,10 +165,13 @@ class EtcdBackends implements Backends {
             return Optional.of(Keyspaces.DEFAULT);
         }
         Optional<Replica> replica = local.replica();
-        return replica.isPresent()
-                ? Optional.ofNullable(replica.get().kv().keyspaces().byName().get(name))
-                        .map(KeyspaceEntry::getNumber)
-                : Optional.ofNullable(told.get(name));
+        Optional<Integer> inReplica = replica.map(here -> here.kv().keyspaces().byName().get(name)).map(KeyspaceEntry::getNumber);
+        if (inReplica.isPresent() || local.isSettled()) {
+            return inReplica;
+        }
+        // A new replica knows no keyspace until it has caught up.
+        return Optional.ofNullable(told.get(name))
+                .filter(number -> replica.isEmpty() || !replica.get().kv().keyspaces().wasDeleted(number));
     }
 
     /** The keyspaces that clients of this store use. */

@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
-import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
 import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
@@ -20,8 +19,9 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.KeyRange;
 
 /**
- * Rights that depend on the keys of a lease. To renew or revoke a lease, or to attach a key to it, a caller must be allowed to
- * write all its keys. To list them, it must be allowed to read them.
+ * Rights that depend on the keys of a lease. To revoke a lease or attach a key to it, a caller must be allowed to write all its
+ * keys. To list them, it must be allowed to read them. A keep-alive is not checked here: the read could wait behind long lists
+ * until the lease has expired.
  */
 public final class LeaseRights {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -75,7 +75,6 @@ public final class LeaseRights {
                 Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                         .flatMapToLong(
                                 step -> leasesOf(step.hasRequestTxn() ? step.getRequestTxn() : step.getRequestPut()));
-            case LeaseKeepAliveRequest renewal -> LongStream.of(renewal.getID());
             case LeaseRevokeRequest revoke -> LongStream.of(revoke.getID());
             case LeaseTimeToLiveRequest left when left.getKeys() -> LongStream.of(left.getID());
             default -> LongStream.empty();

@@ -72,7 +72,6 @@ class LeaseRightsTest {
         return List.of(
                 put,
                 nested,
-                LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
                 LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
@@ -81,10 +80,19 @@ class LeaseRightsTest {
     }
 
     @Test
-    void onlyAWriterOfAllItsKeysRenewsRevokesOrJoinsALease() {
+    void onlyAWriterOfAllItsKeysRevokesOrJoinsALease() {
         assertThat(changesOf(OWN)).allMatch(request -> permits(APP, request));
         assertThat(changesOf(EMPTY)).allMatch(request -> permits(APP, request));
         assertThat(changesOf(READABLE)).allMatch(LeaseRights::applyTo).noneMatch(request -> permits(APP, request));
+    }
+
+    @Test
+    void aKeepAliveWaitsForNoRead() {
+        Message keepAlive = LeaseKeepAliveRequest.newBuilder().setID(OWN).build();
+
+        assertThat(LeaseRights.applyTo(keepAlive)).isFalse();
+        assertThat(permits(APP, keepAlive)).isTrue();
+        assertThat(read).isEmpty();
     }
 
     @Test
