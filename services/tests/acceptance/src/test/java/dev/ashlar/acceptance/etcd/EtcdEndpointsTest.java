@@ -160,7 +160,7 @@ class EtcdEndpointsTest {
                 "role/grant {'name':'r','perm':{'permType':'READ','key':'AA==','range_end':'AA=='}}",
                 "user/grant {'user':'u','role':'r'}",
                 "enable {}")) {
-            String[] call = step.replace('\'', '"').split(" ");
+            String[] call = step.replace('\'', '"').split(" ", 2);
             assertThat(anybody.call(store, "auth/" + call[0], call[1])
                             .path("message")
                             .asText())

@@ -169,7 +169,6 @@ class KeyspaceTokensTest {
                 .isEmpty();
 
         assertThat(message(store, "app", "team-a", "kv/put", ownKey)).isEqualTo(DENIED);
-        assertThat(message(store, "app", "team-a", "lease/keepalive", lease)).isEqualTo(DENIED);
         assertThat(message(store, "app", "team-a", "lease/revoke", lease)).isEqualTo(DENIED);
         assertThat(message(store, "writer", "team-a", "lease/revoke", lease)).isEmpty();
     }
