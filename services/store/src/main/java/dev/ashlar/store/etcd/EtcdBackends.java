@@ -79,7 +79,7 @@ class EtcdBackends implements Backends {
             Optional<Replica> replica = local.replica();
             if (replica.isPresent()) {
                 VisibleKeyspaces keyspaces = replica.get().kv().keyspaces();
-                backends.keySet().removeIf(keyspaces::wasDeleted);
+                backends.keySet().removeIf(number -> number != Keyspaces.DEFAULT && keyspaces.wasDeleted(number));
                 backends.forEach((number, backend) -> keyspaces.entry(number).ifPresent(entry -> backend.load()
                         .limit(Load.requestsPerS(entry))));
             }
