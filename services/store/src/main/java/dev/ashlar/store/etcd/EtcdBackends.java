@@ -165,13 +165,15 @@ class EtcdBackends implements Backends {
             return Optional.of(Keyspaces.DEFAULT);
         }
         Optional<Replica> replica = local.replica();
-        Optional<Integer> inReplica = replica.map(here -> here.kv().keyspaces().byName().get(name)).map(KeyspaceEntry::getNumber);
+        Optional<Integer> inReplica =
+                replica.map(here -> here.kv().keyspaces().byName().get(name)).map(KeyspaceEntry::getNumber);
         if (inReplica.isPresent() || local.isSettled()) {
             return inReplica;
         }
         // A new replica knows no keyspace until it has caught up.
         return Optional.ofNullable(told.get(name))
-                .filter(number -> replica.isEmpty() || !replica.get().kv().keyspaces().wasDeleted(number));
+                .filter(number ->
+                        replica.isEmpty() || !replica.get().kv().keyspaces().wasDeleted(number));
     }
 
     /** The keyspaces that clients of this store use. */

@@ -69,10 +69,7 @@ class LeaseRightsTest {
                         .setRequestTxn(TxnRequest.newBuilder()
                                 .addSuccess(RequestOp.newBuilder().setRequestPut(put))))
                 .build();
-        return List.of(
-                put,
-                nested,
-                LeaseRevokeRequest.newBuilder().setID(lease).build());
+        return List.of(put, nested, LeaseRevokeRequest.newBuilder().setID(lease).build());
     }
 
     private static Message keysOf(long lease) {
