@@ -31,7 +31,7 @@ final class ResponseMemory {
         }
         Future<Reservation> reserved = mayWait
                 ? await(account, COPIES * bytes)
-                : account.tryReserve(Resource.RESPONSE_BYTES, COPIES * bytes)
+                : account.tryReserveOutOfTurn(Resource.RESPONSE_BYTES, COPIES * bytes)
                         .map(Future::succeededFuture)
                         .orElseGet(() -> Future.failedFuture(MemoryWait.refusal()));
         return holding(reserved, memory -> command.get());

@@ -82,7 +82,7 @@ final class Batcher<Q, R> {
     void add(Call<Q, R> call) {
         long bytes = batchBytes(call);
         if (bytes > SMALL_BYTES_MAX) {
-            send(List.of(call), forwarder.leaderOf(shard), true, () -> {});
+            send(List.of(call), forwarder.leaderOf(shard), false, true, () -> {});
             return;
         }
         queue.add(call);
@@ -137,7 +137,7 @@ final class Batcher<Q, R> {
         queuedBytes = 0;
         InFlight batch = new InFlight(address, nowNanos);
         inFlight.add(batch);
-        send(calls, address, true, () -> {
+        send(calls, address, true, true, () -> {
             inFlight.remove(batch);
             flush();
         });
@@ -154,7 +154,8 @@ final class Batcher<Q, R> {
     }
 
     /** @param afterwards runs when the attempts of all calls have ended */
-    private void send(List<Call<Q, R>> offered, String address, boolean followsHint, Runnable afterwards) {
+    private void send(
+            List<Call<Q, R>> offered, String address, boolean isBatch, boolean followsHint, Runnable afterwards) {
         List<Call<Q, R>> calls = new ArrayList<>(offered.size());
         List<Q> requests = new ArrayList<>(offered.size());
         for (Call<Q, R> call : offered) {
@@ -170,15 +171,13 @@ final class Batcher<Q, R> {
             return;
         }
         sent.accept(requests.size());
-        Protocol.Message message = protocol.encode(shard, requests);
-        if (calls.size() > 1) {
-            message.headers().set(Forwarder.BATCHED_CALLS, Integer.toString(calls.size()));
-        }
+        Protocol.Message message = protocol.encode(shard, requests)
+                .sentAs(isBatch, !calls.getFirst().readsOnly());
         forwarder.send(shard, address, message, () -> calls.stream().allMatch(Call::isAbandonedRead), forwarded -> {
             String hint = hint(forwarded).orElse("");
             if (followsHint && !hint.isEmpty() && !hint.equals(address)) {
                 calls.forEach(Call::turnedAway);
-                send(calls, hint, false, afterwards);
+                send(calls, hint, isBatch, false, afterwards);
             } else {
                 received(calls, requests, address, forwarded);
                 afterwards.run();

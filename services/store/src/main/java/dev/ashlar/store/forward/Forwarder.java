@@ -42,9 +42,6 @@ public class Forwarder {
     /** On the response to a forwarded request: nothing was executed. The value is the leader's address, or empty. */
     public static final CharSequence NOT_LEADER = HttpHeaders.createOptimized("Ashlar-Not-Leader");
 
-    /** Header with the number of clients' calls in a message that has several. */
-    static final String BATCHED_CALLS = "Ashlar-Batched-Calls";
-
     private static final int CONNECTIONS_PER_STORE_MAX = 512;
     private static final int WAITING_PER_STORE_MAX = 4_096;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -116,11 +113,8 @@ public class Forwarder {
             Protocol.Message message,
             BooleanSupplier isAbandoned,
             Consumer<Forwarded> result) {
-        // The small calls of a batch must not wait for the memory of a large one. The leader has reserved that
-        // response,
-        // and few batches are in flight.
-        boolean mayWait = !message.holdsMemory() && !message.headers().contains(BATCHED_CALLS);
-        ReservedBody body = new ReservedBody(memory, mayWait ? Limits.WRITE_TIMEOUT_MS : 0);
+        ReservedBody body =
+                new ReservedBody(memory, message.holdsMemory() ? 0 : Limits.WRITE_TIMEOUT_MS, message.writes());
         exchange(shard, address, message, isAbandoned, body::read, forwarded -> {
             try (body) {
                 result.accept(forwarded);

@@ -30,11 +30,24 @@ public interface Protocol<Q, R> {
      * HTTP request to another store.
      *
      * @param body null when there is none
-     * @param holdsMemory whether the caller has reserved memory for the response. Waiting for more could deadlock
+     * @param holdsMemory whether the response must not wait for memory: the caller has reserved it, or it is a batch
+     * @param writes whether the request may have changed something, so that its response goes ahead of those of reads
      */
-    record Message(HttpMethod method, String uri, MultiMap headers, Buffer body, boolean holdsMemory) {
+    record Message(HttpMethod method, String uri, MultiMap headers, Buffer body, boolean holdsMemory, boolean writes) {
+        public Message(HttpMethod method, String uri, MultiMap headers, Buffer body, boolean holdsMemory) {
+            this(method, uri, headers, body, holdsMemory, false);
+        }
+
         public Message(HttpMethod method, String uri, MultiMap headers, Buffer body) {
             this(method, uri, headers, body, false);
+        }
+
+        /**
+         * The small calls of a batch must not wait for the memory of a large one. The leader has reserved that response,
+         * and few batches are in flight.
+         */
+        Message sentAs(boolean isBatch, boolean isWrite) {
+            return new Message(method, uri, headers, body, holdsMemory || isBatch, isWrite);
         }
     }
 

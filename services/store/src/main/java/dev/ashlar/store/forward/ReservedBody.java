@@ -23,10 +23,17 @@ final class ReservedBody implements AutoCloseable {
 
     private final Account memory;
     private final long waitMs;
+    private final boolean isOfWrite;
     private Optional<CompletableFuture<Reservation>> reservation = Optional.empty();
 
     /** @param waitMs how long to wait for room; 0 counts the body at once, even beyond the budget */
     ReservedBody(Account memory, long waitMs) {
+        this(memory, waitMs, false);
+    }
+
+    /** @param isOfWrite whether the body tells the outcome of a write. It waits only when the pool has no room */
+    ReservedBody(Account memory, long waitMs, boolean isOfWrite) {
+        this.isOfWrite = isOfWrite;
         this.memory = memory;
         this.waitMs = waitMs;
     }
@@ -43,6 +50,13 @@ final class ReservedBody implements AutoCloseable {
             Reservation counted = memory.empty(Resource.RESPONSE_BYTES);
             counted.resize(COPIES * bytes);
             reservation = Optional.of(CompletableFuture.completedFuture(counted));
+            return response.body();
+        }
+        reservation = isOfWrite
+                ? memory.tryReserveOutOfTurn(Resource.RESPONSE_BYTES, COPIES * bytes)
+                        .map(CompletableFuture::completedFuture)
+                : Optional.empty();
+        if (reservation.isPresent()) {
             return response.body();
         }
         Promise<Buffer> body = Promise.promise();

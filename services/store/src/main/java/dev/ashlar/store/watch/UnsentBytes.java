@@ -45,10 +45,10 @@ final class UnsentBytes {
      * thread.
      */
     boolean fits(Subscription watch, long bytes) {
-        boolean fits = now.get() + bytes <= (watch.hasReceivedAll() ? max : max / 2)
-                && account.hasRoom(Resource.RESPONSE_BYTES, watch.unsentBytes() + bytes);
+        boolean fits = now.get() + bytes <= (watch.hasReceivedAll() ? max : max / 2);
+        // A shortage of the shared pool is no reason to end watches: the budget evicts stalled clients itself.
         isShort |= !fits;
-        return fits;
+        return fits && account.hasRoom(Resource.RESPONSE_BYTES, watch.unsentBytes() + bytes);
     }
 
     /** Whether anything was refused since the last call. Belongs to the feed's thread. */

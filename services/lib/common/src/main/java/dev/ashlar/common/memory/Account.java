@@ -23,6 +23,14 @@ public final class Account {
         return reservation.tryGrow(amount) ? Optional.of(reservation) : Optional.empty();
     }
 
+    /** Reserves an amount if there is room now, ahead of all waiters. For work that would fail if it had to wait. */
+    public Optional<Reservation> tryReserveOutOfTurn(Resource resource, long amount) {
+        Reservation reservation = empty(resource);
+        return reservation.share.pool.tryGrowOutOfTurn(reservation, amount)
+                ? Optional.of(reservation)
+                : Optional.empty();
+    }
+
     /**
      * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. An amount above the size of the pool
      * is granted when no other large reservation is left.

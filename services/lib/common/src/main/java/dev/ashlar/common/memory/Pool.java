@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>Large reservations leave an eighth of the pool to small ones, and small ones never queue behind them. The last sixteenth
  *       is for accounts that hold next to nothing.
  *   <li>Of the accounts that wait, the one that holds least is served first, and within an account the oldest request.
+ *       Amounts up to a 32nd of the pool pass larger ones that do not fit yet.
  *   <li>While the pool is short of room, reservations whose clients have stalled are evicted.
  * </ol>
  */
@@ -30,6 +31,7 @@ final class Pool {
     private static final int LARGE_HEADROOM_DIVISOR = 4;
 
     private static final int SMALL_HEADROOM_DIVISOR = 16;
+    private static final int MEDIUM_DIVISOR = 32;
     private static final int LITTLE_DIVISOR = 1_024;
 
     private final long capacity;
@@ -39,6 +41,7 @@ final class Pool {
     private final long stallNanos;
     private final Executor later;
     private final Lane small = new Lane();
+    private final Lane medium = new Lane();
     private final Lane large = new Lane();
     private final Map<Reservation, Runnable> evictable = new HashMap<>();
 
@@ -119,13 +122,28 @@ final class Pool {
             return false;
         }
         Waiter next = laneOf(reservation.amount + more).next();
-        boolean isTurn = next == null || reservation.share.held < next.reservation().share.held;
+        boolean isTurn = (next == null || reservation.share.held < next.reservation().share.held)
+                && !yieldsToLarge(reservation.share, reservation.amount + more);
         if (more == 0 || (isTurn && fits(reservation, more))) {
             add(reservation, more);
             return true;
         }
         scheduleCheck();
         return false;
+    }
+
+    synchronized boolean tryGrowOutOfTurn(Reservation reservation, long more) {
+        boolean fits = hasRoom(reservation, more);
+        if (fits) {
+            add(reservation, more);
+        }
+        return fits;
+    }
+
+    /** Whether a medium amount stays behind a large one: an account that holds much more must not starve the waiter. */
+    private boolean yieldsToLarge(Share share, long amount) {
+        Waiter next = laneOf(amount) == medium ? large.next() : null;
+        return next != null && share.held > next.reservation().share.held + capacity / SMALL_ONLY_DIVISOR;
     }
 
     CompletableFuture<Reservation> enqueue(Reservation reservation, long amount, long waitMs) {
@@ -154,7 +172,7 @@ final class Pool {
     }
 
     private Lane laneOf(long amount) {
-        return amount <= Budget.SMALL_BYTES ? small : large;
+        return amount <= Budget.SMALL_BYTES ? small : amount <= capacity / MEDIUM_DIVISOR ? medium : large;
     }
 
     private boolean fits(Reservation reservation, long amount) {
@@ -196,12 +214,15 @@ final class Pool {
 
     private synchronized Waiter takeNext() {
         Waiter waiter = takeNext(small);
+        waiter = waiter != null ? waiter : takeNext(medium);
         return waiter != null ? waiter : takeNext(large);
     }
 
     private Waiter takeNext(Lane lane) {
         Waiter next = lane.next();
-        if (next == null || !fits(next.reservation(), next.amount())) {
+        if (next == null
+                || !fits(next.reservation(), next.amount())
+                || yieldsToLarge(next.reservation().share, next.amount())) {
             return null;
         }
         lane.remove(next);
@@ -210,7 +231,7 @@ final class Pool {
     }
 
     private boolean hasWaiters() {
-        return !small.queues.isEmpty() || !large.queues.isEmpty();
+        return !small.queues.isEmpty() || !medium.queues.isEmpty() || !large.queues.isEmpty();
     }
 
     // ---- Giving back
@@ -316,7 +337,7 @@ final class Pool {
     }
 
     synchronized int waiting() {
-        return small.size() + large.size();
+        return small.size() + medium.size() + large.size();
     }
 
     synchronized long evicted() {

@@ -88,7 +88,7 @@ class BudgetTest {
     void aWaitEndsAtItsDeadlineOrByCancellationAndHoldsNothing() {
         List<Reservation> held = fill(greedy, 10 * MIB);
         CompletableFuture<Reservation> cancelled = greedy.reserve(RESPONSE_BYTES, 20 * MIB, FOREVER_MS);
-        CompletableFuture<Reservation> behind = greedy.reserve(RESPONSE_BYTES, MIB, FOREVER_MS);
+        CompletableFuture<Reservation> behind = greedy.reserve(RESPONSE_BYTES, 3 * MIB, FOREVER_MS);
         assertThat(behind).isNotDone();
 
         cancelled.cancel(false);
@@ -98,6 +98,23 @@ class BudgetTest {
                 .hasCauseInstanceOf(TimeoutException.class);
         held.forEach(Reservation::close);
         assertThat(budget.reserved(RESPONSE_BYTES)).isZero();
+    }
+
+    @Test
+    void aLargeWaiterBlocksNeitherMediumAmountsNorWorkThatCannotWait() {
+        Reservation held = greedy.tryReserve(RESPONSE_BYTES, 30 * MIB).orElseThrow();
+        CompletableFuture<Reservation> large = other.reserve(RESPONSE_BYTES, 30 * MIB, FOREVER_MS);
+        Account third = budget.account(3);
+
+        third.tryReserve(RESPONSE_BYTES, MIB).orElseThrow().close();
+        other.tryReserve(RESPONSE_BYTES, MIB).orElseThrow().close();
+        assertThat(third.tryReserve(RESPONSE_BYTES, 5 * MIB)).isEmpty();
+        third.tryReserveOutOfTurn(RESPONSE_BYTES, 5 * MIB).orElseThrow().close();
+        assertThat(third.tryReserveOutOfTurn(RESPONSE_BYTES, 30 * MIB)).isEmpty();
+
+        assertThat(large).isNotDone();
+        held.close();
+        assertThat(large).isCompleted();
     }
 
     @Test

@@ -52,6 +52,9 @@ public final class Http2Stream implements Exchange {
     private long window;
     private Runnable whenRead = () -> {};
     private Optional<HeaderBlock> trailers = Optional.empty();
+    /** Whether the reader takes messages before the body has ended. */
+    private boolean isStreaming;
+
     private boolean isEnded;
     private boolean isClosed;
 
@@ -168,7 +171,9 @@ public final class Http2Stream implements Exchange {
             return;
         }
         // Short responses are not reserved in advance, so a client that reads none must not ask for more and more.
-        boolean isBackedUp = outbox.queuedBytes() > 0 && !account.hasRoom(Resource.RESPONSE_BYTES);
+        // A stream of requests, such as keep-alives, has backpressure of its own and goes on.
+        boolean isBackedUp =
+                last && !isStreaming && outbox.queuedBytes() > 0 && !account.hasRoom(Resource.RESPONSE_BYTES);
         if (!isBackedUp && inbox.add(data)) {
             deliver();
         } else {
@@ -179,6 +184,7 @@ public final class Http2Stream implements Exchange {
     private void deliver() {
         reader.accept(inbox);
         int taken = received - inbox.size();
+        isStreaming |= taken > 0;
         if (!inbox.settle()) {
             refuse();
         } else if (taken >= CREDIT_BYTES && !isEnded && !inbox.isComplete()) {

@@ -25,8 +25,8 @@ final class JsonCodec implements Codec {
     private static final int BODY_BYTES_MAX = 2 * Checks.REQUEST_BYTES_MAX;
 
     private static final int LONG_BYTES = 64 << 10;
-    /** The encoded response, and its text, which is up to twice as long. */
-    private static final int CONVERSION_COPIES = 3;
+    /** The encoded response, and its text, which Base64 and names make half as long again. */
+    private static final double CONVERSION_COPIES = 2.5;
 
     private final Vertx vertx;
     private final Exchange exchange;
@@ -96,9 +96,9 @@ final class JsonCodec implements Codec {
             return;
         }
         // The conversion of a large response would hold up the other connections of this event loop.
-        // This reservation takes over from that of the read, which was as large.
+        // This reservation takes over from that of the read, which was nearly as large.
         Reservation memory = exchange.account().empty(Resource.RESPONSE_BYTES);
-        memory.resize((long) CONVERSION_COPIES * response.length);
+        memory.resize((long) (CONVERSION_COPIES * response.length));
         vertx.executeBlocking(() -> JsonWriter.parts(response, Json.description(method.answer())), false)
                 .onSuccess(parts -> {
                     begin();

@@ -32,7 +32,7 @@ final class Effort {
     private static final long GROWTH_BYTES_MIN = 4 << 10;
     private static final long GROWTH_BYTES_MAX = 1 << 20;
     /** A read that has found no room asks for this many times what it needed so far, so that few attempts fail. */
-    private static final int RETRY_FACTOR = 4;
+    private static final int RETRY_FACTOR = 2;
 
     private final long rowsMax;
     private final long bytesMax;

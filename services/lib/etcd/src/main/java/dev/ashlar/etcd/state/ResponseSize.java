@@ -15,7 +15,8 @@ import dev.ashlar.etcd.proto.TxnRequest;
 
 /**
  * Estimate of the keys and values in the response to a command, before it enters the log: afterwards the command cannot wait for
- * memory. A single key is looked up, since nearly every write of Kubernetes may return one. A range counts as the worst case.
+ * memory. Single keys and short ranges are looked up, since the writes of Kubernetes and of locks may return them. Everything
+ * else counts as the worst case.
  */
 public final class ResponseSize {
     private static final long KEY_VALUE_BYTES_MAX = 3 << 19;
@@ -91,9 +92,22 @@ public final class ResponseSize {
         if (range.getRangeEnd().isEmpty()) {
             return range.getRevision() > 0 ? KEY_VALUE_BYTES_MAX : key(range.getKey());
         }
-        return range.getLimit() > 0
+        long worst = range.getLimit() > 0
                 ? Math.min(range.getLimit(), Integer.MAX_VALUE) * KEY_VALUE_BYTES_MAX
                 : Effort.COMMAND_BYTES_MAX;
+        return range.getRevision() > 0 ? worst : keys(new KeyRange(range.getKey(), range.getRangeEnd()), worst);
+    }
+
+    /** The size of a short range, such as the queue of a lock; {@code worst} for a long one. */
+    private long keys(KeyRange range, long worst) throws IOException {
+        long[] bytes = {writtenBytes};
+        if (++lookups <= LOOKUPS_MAX) {
+            new Versions(table, rows, Effort.ofCommands()).newestIn(range, found -> {
+                bytes[0] += found.version().getBytes();
+                return ++lookups <= LOOKUPS_MAX;
+            });
+        }
+        return lookups > LOOKUPS_MAX ? worst : Math.min(bytes[0], worst);
     }
 
     private long key(ByteString key) throws IOException {

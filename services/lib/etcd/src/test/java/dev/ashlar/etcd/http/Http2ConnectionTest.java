@@ -242,6 +242,19 @@ class Http2ConnectionTest {
     }
 
     @Test
+    void aStreamOfRequestsGoesOnWhileUnreadResponsesFillTheBudget() {
+        client.open(1).write(new byte[POOL_BYTES]);
+        client.headers(3, FrameClient.request(), false).send().received();
+        AtomicInteger taken = new AtomicInteger();
+        client.streams.getLast().read(body -> taken.addAndGet(body.take(0, body.size()).length));
+
+        client.data(3, bytes(10), 0, false).data(3, bytes(10), 0, true).send();
+
+        assertThat(client.received()).isEmpty();
+        assertThat(taken).hasValue(20);
+    }
+
+    @Test
     void aReaderThatPausesHoldsBackTheCreditOfItsStream() {
         client.headers(1, FrameClient.request(), false).send();
         assertThat(client.data(1, bytes(1 << 20), 0, false).send().received()).isEmpty();

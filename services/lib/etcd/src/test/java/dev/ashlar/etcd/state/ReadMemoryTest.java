@@ -125,6 +125,23 @@ class ReadMemoryTest {
                 .isGreaterThan((long) KEYS * VALUE_BYTES);
     }
 
+    @Test
+    void aShortRangeInATransactionCountsAsItIs() throws IOException {
+        RangeRequest.Builder queue = RangeRequest.newBuilder()
+                .setKey(text("lock/"))
+                .setRangeEnd(text("lock0"))
+                .setLimit(1);
+        TxnRequest.Builder lock = TxnRequest.newBuilder()
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put("lock/1", 0)))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(queue));
+        assertThat(estimate(KeyspaceCommand.newBuilder().setTxn(lock))).isLessThan(100);
+
+        lock.addSuccess(RequestOp.newBuilder().setRequestRange(ALL));
+
+        assertThat(estimate(KeyspaceCommand.newBuilder().setTxn(lock)))
+                .isBetween((long) KEYS * VALUE_BYTES, (KEYS + 1L) * VALUE_BYTES);
+    }
+
     private long estimate(KeyspaceCommand.Builder command) throws IOException {
         return ResponseSize.of(table, command.build());
     }
