@@ -36,7 +36,6 @@ final class Attempts {
     private static final long LAST_TRY_MS = 500;
 
     private final Transport transport;
-    private final Connection connection;
     private final boolean patient;
     private final CountDownLatch closed;
     private final Call call;
@@ -57,7 +56,6 @@ final class Attempts {
             Call call,
             Route route) {
         this.transport = transport;
-        this.connection = connection;
         this.patient = patient;
         this.closed = closed;
         this.call = call;

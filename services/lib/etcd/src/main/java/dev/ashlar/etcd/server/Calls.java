@@ -20,9 +20,7 @@ import dev.ashlar.etcd.proto.AuthStatusResponse;
 import dev.ashlar.etcd.proto.AuthUserAddRequest;
 import dev.ashlar.etcd.proto.AuthUserChangePasswordRequest;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
-import dev.ashlar.etcd.proto.Member;
 import dev.ashlar.etcd.proto.MemberListRequest;
-import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
@@ -69,12 +67,6 @@ final class Calls {
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }
-    }
-
-    private static MemberListResponse onlyMember(String url) {
-        return MemberListResponse.newBuilder()
-                .addMembers(Member.newBuilder().setID(1).setName("ashlar").addClientURLs(url))
-                .build();
     }
 
     private Runnable begin(Method method, Message request) {

@@ -82,7 +82,7 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
         List<TxnOp> steps =
                 Stream.concat(txn.then().stream(), txn.otherwise().stream()).toList();
         int rows = txn.compares().size() + steps.size();
-        if (rows > SHORT_TXN_ROWS || steps.isEmpty() || steps.stream().anyMatch(TxnOp.Get.class::isInstance)) {
+        if (rows > SHORT_TXN_ROWS || steps.isEmpty() || steps.stream().anyMatch(step -> step instanceof TxnOp.Get)) {
             return OptionalInt.empty();
         }
         int bytes = rows * ROW_BYTES;
