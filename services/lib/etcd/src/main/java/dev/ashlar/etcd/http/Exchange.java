@@ -46,6 +46,11 @@ public interface Exchange {
     /** Begins a successful answer whose length is not known. */
     void begin(String contentType);
 
+    /** Begins a successful response of a known length, which HTTP/1.1 then sends without chunks. */
+    default void begin(String contentType, long length) {
+        begin(contentType);
+    }
+
     /**
      * Sends a part of the response. The bytes must not be changed afterwards. They count against the budget until the client
      * has received them, so the caller may release its own reservation after this call.

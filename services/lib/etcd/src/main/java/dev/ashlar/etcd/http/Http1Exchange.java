@@ -153,6 +153,14 @@ final class Http1Exchange implements Exchange {
     }
 
     @Override
+    public void begin(String contentType, long length) {
+        if (!isOver()) {
+            response.putHeader(HttpHeaders.CONTENT_TYPE, contentType)
+                    .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(length));
+        }
+    }
+
+    @Override
     public void write(byte[] part) {
         for (int from = 0; from < part.length && !isOver(); from += SLICE_BYTES) {
             int length = Math.min(SLICE_BYTES, part.length - from);

@@ -101,7 +101,10 @@ final class JsonCodec implements Codec {
         memory.resize((long) (CONVERSION_COPIES * response.length));
         vertx.executeBlocking(() -> JsonWriter.parts(response, Json.description(method.answer())), false)
                 .onSuccess(parts -> {
-                    begin();
+                    hasBegun = true;
+                    exchange.begin(
+                            "application/json",
+                            parts.stream().mapToLong(part -> part.length).sum());
                     parts.forEach(exchange::write);
                     exchange.end();
                 })
