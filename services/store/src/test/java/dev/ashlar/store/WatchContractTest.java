@@ -33,6 +33,14 @@ class WatchContractTest extends Contract {
     }
 
     @Test
+    void storeWithoutAReplicaMayAskForTheHistoryAfterTheHighestRevision() throws Exception {
+        String history = "/internal/v1/shards/0/history?after=";
+
+        assertThat(send("GET", history + Long.MAX_VALUE, null).statusCode()).isEqualTo(200);
+        assertProblem(send("GET", history + "9".repeat(19), null), 400, "invalid_argument");
+    }
+
+    @Test
     void everyChangeOfThePrefixIsAnEvent() throws Exception {
         try (EventReader watch = watch("prefix=w1/", "")) {
             assertThat(watch.next().name()).isEqualTo("open");

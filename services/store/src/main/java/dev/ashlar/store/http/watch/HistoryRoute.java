@@ -53,7 +53,9 @@ public class HistoryRoute {
     private void handle(HttpServerRequest request, String shard) {
         QueryString query = QueryString.parse(request.query(), Set.of("after", "bytes"));
         String after = query.text("after");
-        if (!shard.matches("\\d{1,4}") || !after.matches("\\d{1,18}")) {
+        // A store asks for the rows after the highest long to learn the current revision.
+        boolean isRevision = after.matches("\\d{1,19}") && Long.parseUnsignedLong(after) >= 0;
+        if (!shard.matches("\\d{1,4}") || !isRevision) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "no such shard or revision");
         }
         int bytes = query.number("bytes", 1, BYTES_MAX, BYTES_MAX);
