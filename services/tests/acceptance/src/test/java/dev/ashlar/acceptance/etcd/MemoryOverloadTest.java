@@ -43,7 +43,7 @@ class MemoryOverloadTest {
     private static final Duration LOAD = Duration.ofSeconds(Long.getLong("ashlar.overload.seconds", 45));
     private static final int CLIENTS_PER_KIND = 18;
     private static final int CONTAINER_MIB = 768;
-    /** Longest time without a response for the small client: an election or two on a busy machine. */
+    /** Longest time without a response for the small client: an election or two, by the {@link FairClock}. */
     private static final Duration GAP_MAX = Duration.ofSeconds(20);
 
     private static final String BIG = "big";
@@ -270,14 +270,17 @@ class MemoryOverloadTest {
         long end = System.nanoTime() + LOAD.toNanos();
         Duration longest = Duration.ZERO;
         int round = 0;
-        for (; System.nanoTime() - end < 0 && stores.stream().allMatch(ServerProcess::isAlive); round++) {
+        for (;
+                (System.nanoTime() - end < 0 || round < stores.size())
+                        && stores.stream().allMatch(ServerProcess::isAlive);
+                round++) {
             ServerProcess store = stores.get(round % stores.size());
-            long began = System.nanoTime();
+            FairClock clock = new FairClock(stores);
             String problem;
             Duration took;
             do {
                 problem = putAndGet(client, store, "value " + round);
-                took = Duration.ofNanos(System.nanoTime() - began);
+                took = clock.elapsed();
                 if (problem.contains("too many requests")) {
                     faults.add(store.name() + " refused it: " + problem);
                 }
