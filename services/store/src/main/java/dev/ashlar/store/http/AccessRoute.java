@@ -90,13 +90,13 @@ public class AccessRoute {
         Admission admission = new Admission(limit, budget, AccessRoute::isShort, Headers.FORWARDED.toString());
         router.route().order(Admission.ORDER).handler(admission::handle);
         Gauge.builder("ashlar_concurrency_limit", limit, ConcurrencyLimit::limit)
-                .description("Requests for keys that may be under way at this moment")
+                .description("Requests for keys that may be in flight at this moment")
                 .register(metrics);
         Gauge.builder("ashlar_concurrency", limit, ConcurrencyLimit::inFlight)
-                .description("Requests for keys that are under way")
+                .description("Requests for keys that are in flight")
                 .register(metrics);
         FunctionCounter.builder("ashlar_overload_refused", admission, Admission::refused)
-                .description("Requests refused since too many were under way")
+                .description("Requests refused since too many were in flight")
                 .register(metrics);
         count("unauthenticated", filter, AccessFilter::unauthenticated);
         count("forbidden", filter, AccessFilter::forbidden);
