@@ -16,6 +16,12 @@ public interface CoordinatorConfig {
     @WithDefault("${HOSTNAME:coordinator-0}")
     String name();
 
+    /**
+     * Version that the process reports, or an image reference whose tag is that version. Images set it to their tag;
+     * the default is the version of the build.
+     */
+    Optional<String> version();
+
     /** Directory of the log and the state. */
     @WithDefault("/data")
     String dataDir();

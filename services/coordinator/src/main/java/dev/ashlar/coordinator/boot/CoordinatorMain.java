@@ -69,7 +69,7 @@ public class CoordinatorMain implements QuarkusApplication {
         stopped = true;
         try {
             if (node.exitCode() == 0) {
-                SafeStop.hurriedBySignal().await(ownStop::ask, config.stopTimeoutMs());
+                SafeStop.hurriedBySignal().await(() -> node.stopAnswered(ownStop.ask()), config.stopTimeoutMs());
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

@@ -23,6 +23,9 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.common.cluster.GateAnswer;
+import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.ProcessReport;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.coordinator.bootstrap.Answer;
@@ -34,6 +37,9 @@ import dev.ashlar.coordinator.bootstrap.GroupMembers;
 import dev.ashlar.coordinator.bootstrap.Peers;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
+import dev.ashlar.node.config.Versions;
+import dev.ashlar.node.stop.RunMarker;
 
 /**
  * Lifecycle of the coordinator process.
@@ -68,6 +74,7 @@ public class CoordinatorNode {
     public record Running(Formation formation, ClusterGroup group, Control control) {}
 
     private final CoordinatorConfig config;
+    private final String version;
     private final int httpPort;
     private final Vertx vertx;
     private final ObjectMapper json;
@@ -79,12 +86,16 @@ public class CoordinatorNode {
     private volatile Running running;
     private volatile int exitCode;
     private volatile String waitingFor = "starting";
+    private volatile RunMarker marker;
+    /** The last response to this process's request to stop; null until it is told to stop. */
+    private volatile GateAnswer stopAnswer;
+
     private FormationFile file;
     private volatile FormationFile.Content content;
     private Bootstrap.Decision lastDecision = new Bootstrap.Decision.Wait("");
     private volatile List<Answer> lastAnswers = List.of();
     private CompletableFuture<Void> memberChange = CompletableFuture.completedFuture(null);
-    private long nextAskMs;
+    private long askedMs;
 
     @Inject
     CoordinatorNode(
@@ -94,6 +105,7 @@ public class CoordinatorNode {
             ObjectMapper json,
             Access access) {
         this.config = config;
+        this.version = Versions.of(config.version());
         this.httpPort = httpPort;
         this.vertx = vertx;
         this.json = json;
@@ -119,6 +131,7 @@ public class CoordinatorNode {
             directory.close();
             throw new StartRefusedException(e.getMessage());
         }
+        marker = new RunMarker(directory.path(), version);
         peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
         LOG.infof("coordinator %s, data in %s", self(), directory.path());
         var unused = loop.scheduleWithFixedDelay(this::runOnce, 0, TICK_MS, TimeUnit.MILLISECONDS);
@@ -126,6 +139,7 @@ public class CoordinatorNode {
 
     /** Stops the node cleanly, within a few seconds. */
     public void stop() {
+        stopAnswer = GateAnswer.of(List.of());
         loop.shutdown();
         try {
             if (!loop.awaitTermination(STOP_WAIT_MS, TimeUnit.MILLISECONDS)) {
@@ -139,6 +153,9 @@ public class CoordinatorNode {
             LOG.errorf("the log was not closed cleanly and will be replayed at the next start: %s", e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+        if (marker != null && exitCode == 0) {
+            marker.stopped();
         }
         if (directory != null) {
             directory.close();
@@ -172,7 +189,7 @@ public class CoordinatorNode {
     public Optional<BootstrapStatus> status() {
         DataDirectory open = directory;
         FormationFile.Content known = content;
-        if (open == null || known == null) {
+        if (open == null || known == null || marker == null) {
             return Optional.empty();
         }
         Optional<Formation> formation = known.formation();
@@ -184,7 +201,43 @@ public class CoordinatorNode {
                 formation.map(Formation::clusterId).orElse(""),
                 formation.map(Formation::members).orElse(List.of()),
                 DataDirectory.newestFormat(),
-                formation.map(Formation::joinedAs).orElse(0L)));
+                formation.map(Formation::joinedAs).orElse(0L),
+                report()));
+    }
+
+    /** The version that this process reports. */
+    public String version() {
+        return version;
+    }
+
+    /** Notes the leader's response to this process's request to stop, for {@link #status}. */
+    GateAnswer stopAnswered(GateAnswer answer) {
+        stopAnswer = answer;
+        return answer;
+    }
+
+    private ProcessReport report() {
+        GateAnswer stop = stopAnswer;
+        Running runs = running;
+        Phase phase;
+        if (stop != null) {
+            phase = stop.reasons().isEmpty() ? Phase.STOPPING : Phase.WAITING_TO_STOP;
+        } else if (runs == null) {
+            phase = Phase.STARTING;
+        } else {
+            phase = CaughtUp.isCaughtUp(runs) && CaughtUp.votes(runs) ? Phase.SERVING : Phase.CATCHING_UP;
+        }
+        return new ProcessReport(
+                version,
+                content.incarnation(),
+                phase.word(),
+                stop == null ? "" : String.join("; ", stop.reasons()),
+                marker.crash());
+    }
+
+    /** What a member last reported of its process; empty when it has never answered. */
+    public Optional<Heard> heard(String nodeId) {
+        return nodeId.equals(self().toString()) ? Optional.of(new Heard(report(), 0, false)) : peers.heard(nodeId);
     }
 
     /** {@code host:port} of a coordinator's API; empty when the address is not known. */
@@ -240,6 +293,7 @@ public class CoordinatorNode {
                 running.control().coordinatorsRead(membersBelow(newest).isEmpty() ? newest : 0);
                 running.control().tick();
                 running.control().coordinatorsSilent(silentMembers());
+                recordCrashes();
                 changeMembers();
                 raiseDataFormat();
             }
@@ -303,9 +357,21 @@ public class CoordinatorNode {
 
     private void refreshPeers() {
         long nowMs = System.nanoTime() / 1_000_000;
-        if (nextAskMs == 0 || nowMs >= nextAskMs) {
+        // The leader shows the phases of the others, so it asks as often as stores send heartbeats.
+        boolean urgent = running.group().leads() || !silentMembers().isEmpty();
+        if (askedMs == 0 || nowMs - askedMs >= (urgent ? ASK_URGENTLY_EVERY_MS : ASK_EVERY_MS)) {
             var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
-            nextAskMs = nowMs + (silentMembers().isEmpty() ? ASK_EVERY_MS : ASK_URGENTLY_EVERY_MS);
+            askedMs = nowMs;
+        }
+    }
+
+    private void recordCrashes() {
+        for (String member : members()) {
+            heard(member)
+                    .map(last -> last.report().crash())
+                    .filter(crash -> !crash.isEmpty())
+                    .ifPresent(crash -> running.control()
+                            .coordinatorCrashed(StoreId.parse(member).name(), crash));
         }
     }
 
@@ -349,6 +415,7 @@ public class CoordinatorNode {
     private void exit(String why) {
         LOG.errorf("the coordinator stops because of an error: %s", why);
         exitCode = EXIT_STOPPED;
+        marker.failed(why);
         loop.shutdown();
         Quarkus.asyncExit(EXIT_STOPPED);
     }

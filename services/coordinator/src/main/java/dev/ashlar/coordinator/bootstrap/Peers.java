@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Future;
@@ -18,6 +19,7 @@ import io.vertx.core.http.RequestOptions;
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
 
 /**
  * Cache of the coordinators' last answers, with their ids and addresses; this coordinator is included. Thread-safe.
@@ -40,6 +42,8 @@ public final class Peers {
     private final ObjectMapper json;
     private final Access access;
     private final Map<String, Known> byName = new ConcurrentHashMap<>();
+    /** When the newest round of requests began that has ended. */
+    private final AtomicLong askedMs = new AtomicLong(Long.MIN_VALUE);
 
     public Peers(Vertx vertx, Discovery discovery, ObjectMapper json, Access access) {
         this.discovery = discovery;
@@ -51,10 +55,13 @@ public final class Peers {
 
     /** Asks every address that discovery names for its bootstrap status. Never fails. */
     public Future<List<Answer>> ask() {
+        long beganMs = nowMs();
         return discovery.find().compose(addresses -> {
             List<Future<Answer>> asked = addresses.stream().map(this::askOne).toList();
-            return Future.all(asked)
-                    .map(all -> asked.stream().map(Future::result).toList());
+            return Future.all(asked).map(all -> {
+                askedMs.accumulateAndGet(beganMs, Math::max);
+                return asked.stream().map(Future::result).toList();
+            });
         });
     }
 
@@ -89,7 +96,8 @@ public final class Peers {
                     text(status.clusterId()),
                     List.copyOf(members),
                     status.dataFormat(),
-                    Math.max(0, status.replica())));
+                    Math.max(0, status.replica()),
+                    status.process()));
         } catch (IOException | IllegalArgumentException stranger) {
             return Optional.empty();
         }
@@ -120,6 +128,13 @@ public final class Peers {
         return known(nodeId)
                 .filter(known -> nowMs() - known.answeredMs() <= withinMs)
                 .isPresent();
+    }
+
+    /** The last answer of a node; empty when it has never answered. */
+    public Optional<Heard> heard(String nodeId) {
+        return known(nodeId)
+                .map(known -> new Heard(
+                        known.status().process(), nowMs() - known.answeredMs(), known.answeredMs() < askedMs.get()));
     }
 
     /** The newest data format that a node can read, by its last answer; 0 when it has not answered. */

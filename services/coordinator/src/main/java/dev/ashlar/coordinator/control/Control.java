@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.control;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -10,6 +11,7 @@ import java.util.function.LongSupplier;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
@@ -34,6 +36,7 @@ import dev.ashlar.coordinator.state.Transition;
 import dev.ashlar.coordinator.stop.CoordinatorsSeen;
 import dev.ashlar.coordinator.stop.StoreStop;
 import dev.ashlar.coordinator.view.ClusterViews;
+import dev.ashlar.coordinator.view.StorePhases;
 import dev.ashlar.raft.GroupStatus;
 
 /**
@@ -53,6 +56,7 @@ import dev.ashlar.raft.GroupStatus;
  */
 public final class Control {
     private static final Logger LOG = Logger.getLogger(Control.class);
+    private static final String PERMITTED = "planned stop, permitted by the leading coordinator";
 
     /** The newest state and what has been observed, at one moment of the monotonic clock, in milliseconds. */
     public record Seen(ClusterState state, Observed observed, long nowMs) {}
@@ -157,9 +161,10 @@ public final class Control {
                         state,
                         new ClusterCommand.RecordEvent(
                                 notice.kind(), id.toString(), notice.reason(), wallMs.getAsLong())));
-        Observed observed = leading.observations().snapshot();
+        StorePhases phases = phases(leading, nowMs);
+        Observed observed = phases.observed();
         NumberedView view =
-                leading.view(ClusterViews.shards(state, observed, nowMs), ClusterViews.stores(state, observed, nowMs));
+                leading.view(ClusterViews.shards(state, observed, nowMs), ClusterViews.stores(state, phases));
         boolean known = view.number() == beat.view();
         return new HeartbeatResponse(
                 false,
@@ -209,6 +214,8 @@ public final class Control {
                     state,
                     new ClusterCommand.RecordEvent(
                             "stop_held", store.get().id().toString(), reasons, wallMs.getAsLong()));
+        } else if (answer.reasons().isEmpty()) {
+            record(leading, EventKinds.STORE_STOPPING, store.get().id().toString(), PERMITTED);
         }
         return answer;
     }
@@ -225,20 +232,11 @@ public final class Control {
         long ledMs = nowMs - observed.leadingSinceMs();
         boolean storesGone = ledMs >= StoreStop.GONE_MS
                 && observed.stores().values().stream().allMatch(seen -> nowMs - seen.lastMs() >= StoreStop.GONE_MS);
-        return leading.stops().coordinatorStop(coordinators, ledMs, storesGone, name, asks, nowMs);
-    }
-
-    /**
-     * Stores that wait for the permission to stop, with the reasons, one line each. Empty when this coordinator does
-     * not lead.
-     */
-    public List<String> heldStops() {
-        return session()
-                .map(leading -> leading.stops().waitingStores(monotonicMs.getAsLong()).entrySet().stream()
-                        .map(store -> store.getKey().name() + " waits to stop: " + String.join("; ", store.getValue()))
-                        .sorted()
-                        .toList())
-                .orElse(List.of());
+        GateAnswer answer = leading.stops().coordinatorStop(coordinators, ledMs, storesGone, name, asks, nowMs);
+        if (asks && answer.reasons().isEmpty()) {
+            record(leading, EventKinds.COORDINATOR_STOPPING, name, PERMITTED);
+        }
+        return answer;
     }
 
     /**
@@ -292,6 +290,7 @@ public final class Control {
                 : List.of(initialize);
         if (state.initialized()) {
             commands.addAll(damageEvents(leading, state, observed));
+            commands.replaceAll(command -> withCause(command, state, leading, nowMs));
         }
         if (commands.stream().anyMatch(ClusterCommand.PlaceShards.class::isInstance)) {
             firstFormat(state).ifPresent(commands::addFirst);
@@ -301,6 +300,36 @@ public final class Control {
             outcomes.add(propose(leading, state, command));
         }
         leading.proposed(outcomes);
+    }
+
+    /** Adds to the reason of a store's failure whether its stop was planned. */
+    private ClusterCommand withCause(ClusterCommand command, ClusterState state, Session leading, long nowMs) {
+        if (!(command instanceof ClusterCommand.SetPresence down) || down.presence() != Presence.DOWN) {
+            return command;
+        }
+        String cause = phases(leading, nowMs)
+                .of(state.store(down.store()).orElseThrow())
+                .reason();
+        return cause.isEmpty()
+                ? down
+                : new ClusterCommand.SetPresence(
+                        down.store(), down.incarnation(), Presence.DOWN, down.reason() + "; " + cause, down.atMs());
+    }
+
+    /** Records the crash that a coordinator reports of its predecessor, unless the journal has it. Only the leader does. */
+    public void coordinatorCrashed(String name, String crash) {
+        boolean recorded = group.journal()
+                .newest(EventKinds.COORDINATOR_CRASHED, name)
+                .filter(event -> crash.startsWith(event.reason()))
+                .isPresent();
+        session()
+                .filter(leading -> !recorded && group.state().initialized() && leading.isNewCrash(name, crash))
+                .ifPresent(leading -> record(leading, EventKinds.COORDINATOR_CRASHED, name, crash));
+    }
+
+    private void record(Session leading, String kind, String subject, String reason) {
+        var unused = propose(
+                leading, group.state(), new ClusterCommand.RecordEvent(kind, subject, reason, wallMs.getAsLong()));
     }
 
     /** Sets the newest data format that all coordinators read. */
@@ -385,6 +414,27 @@ public final class Control {
     /** The observations of this coordinator; empty when it does not lead. */
     public Optional<Observed> observed() {
         return session().map(leading -> leading.observations().snapshot());
+    }
+
+    /** The phases of the stores now; empty when this coordinator does not lead. */
+    public Optional<StorePhases> phases() {
+        return session().map(leading -> phases(leading, monotonicMs.getAsLong()));
+    }
+
+    /** The phases of the stores as far as the replicated state and the journal tell them. */
+    public StorePhases agreedPhases() {
+        long nowMs = monotonicMs.getAsLong();
+        return new StorePhases(Observed.nothing(nowMs), group.journal(), Map.of(), Map.of(), nowMs, wallMs.getAsLong());
+    }
+
+    private StorePhases phases(Session leading, long nowMs) {
+        return new StorePhases(
+                leading.observations().snapshot(),
+                group.journal(),
+                leading.stops().waitingStores(nowMs),
+                leading.observations().lagEntries(),
+                nowMs,
+                wallMs.getAsLong());
     }
 
     /** The clock of {@link #observed}, in milliseconds. */

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.control;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,7 @@ final class Session {
     private final Map<Long, String> reportedResults = new LinkedHashMap<>();
     private final Set<String> reportedDamage = new HashSet<>();
     private final Set<String> reportedStops = new HashSet<>();
+    private final Map<String, String> reportedCrashes = new HashMap<>();
     private List<String> silentCoordinators = List.of();
     private NumberedView view;
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
@@ -80,6 +82,11 @@ final class Session {
     synchronized NumberedView view(List<ShardInfo> shards, List<StoreInfo> stores) {
         view = view.next(shards, stores);
         return view;
+    }
+
+    /** Whether this leader has not reported this crash of a coordinator yet. Marks it as reported. */
+    synchronized boolean isNewCrash(String coordinator, String crash) {
+        return !crash.equals(reportedCrashes.put(coordinator, crash));
     }
 
     /** Whether this leader has not reported this damaged replica yet. Marks it as reported. */

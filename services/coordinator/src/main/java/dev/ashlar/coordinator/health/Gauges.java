@@ -9,7 +9,6 @@ import jakarta.inject.Inject;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.StartupEvent;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.tls.Certificates;
@@ -28,20 +27,17 @@ public class Gauges {
         this.registry = registry;
     }
 
-    void register(
-            @Observes StartupEvent started,
-            Access access,
-            @ConfigProperty(name = "quarkus.application.version", defaultValue = "0") String version) {
+    void register(@Observes StartupEvent started, Access access) {
         Gauge.builder("ashlar_build_info", () -> 1)
                 .description("Always 1; the label has the version of this process")
-                .tag("version", version)
+                .tag("version", node.version())
                 .register(registry);
         certificate(registry, access, "tls.crt", Certificates::certificateExpiry);
         certificate(registry, access, "ca.crt", Certificates::caExpiry);
         gauge(
                 "ashlar_stops_held",
                 "Stores that wait for the permission to stop, as the leading coordinator knows",
-                r -> r.control().heldStops().size());
+                r -> r.control().phases().map(phases -> phases.waiting().size()).orElse(0));
         gauge(
                 "ashlar_backup_last_timestamp_seconds",
                 "When a store last sent a whole backup; 0 when the journal has no such event",

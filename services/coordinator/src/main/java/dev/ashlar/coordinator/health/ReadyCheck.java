@@ -7,6 +7,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
+import dev.ashlar.coordinator.boot.CaughtUp;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 
 /** Readiness: this coordinator follows a leader, has caught up with it, and votes. */

@@ -8,6 +8,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Startup;
 
+import dev.ashlar.coordinator.boot.CaughtUp;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 
 /** Startup: the group is formed, and this replica has caught up once. Once true, the check stays true. */

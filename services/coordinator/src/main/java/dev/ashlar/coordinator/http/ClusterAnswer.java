@@ -10,11 +10,18 @@ import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.Event;
+import dev.ashlar.common.cluster.EventKinds;
+import dev.ashlar.common.cluster.ProcessReport;
+import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
-import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.view.ClusterViews;
+import dev.ashlar.coordinator.view.CoordinatorPhases;
 import dev.ashlar.coordinator.view.Health;
+import dev.ashlar.coordinator.view.PhaseAndReason;
+import dev.ashlar.coordinator.view.StorePhases;
 
 /** The cluster as this coordinator knows it: all of it when it leads, the replicated part otherwise. Any thread. */
 @ApplicationScoped
@@ -34,24 +41,28 @@ public class ClusterAnswer {
 
     private ClusterView view(CoordinatorNode.Running running) {
         ClusterState state = running.group().state();
-        Optional<Observed> leading = running.control().observed();
-        long nowMs = running.control().nowMs();
-        Observed observed = leading.orElseGet(() -> Observed.nothing(nowMs));
+        Optional<StorePhases> leading = running.control().phases();
+        StorePhases phases = leading.orElseGet(running.control()::agreedPhases);
+        List<StoreInfo> stores = ClusterViews.stores(state, phases);
+        List<CoordinatorInfo> coordinators = node.members().stream()
+                .map(member -> coordinator(running, member, phases.wallMs()))
+                .toList();
         Health health = leading.isPresent()
-                ? Health.of(state, observed, node.silentMembers(), nowMs)
-                        .with(running.control().heldStops())
+                ? Health.of(state, phases.observed(), node.silentMembers(), phases.nowMs())
+                        .with(stores, coordinators)
                 : follower(running);
         return new ClusterView(
                 state.meta().clusterId(),
                 node.name(),
                 leading.isPresent(),
                 state.meta().mapEpoch(),
-                ClusterViews.shards(state, observed, nowMs),
-                ClusterViews.stores(state, observed, nowMs),
-                coordinators(running),
+                ClusterViews.shards(state, phases.observed(), phases.nowMs()),
+                stores,
+                coordinators,
                 health.word(),
                 health.problems(),
-                access.isOn());
+                access.isOn(),
+                Timeline.NONE);
     }
 
     /** A follower knows the map but not who is alive. */
@@ -77,24 +88,28 @@ public class ClusterAnswer {
                 List.of(),
                 "unavailable",
                 List.of("the coordinators' group is not formed yet: " + node.waitingFor()),
-                access.isOn());
+                access.isOn(),
+                Timeline.NONE);
     }
 
-    /** The coordinators as this one knows them; none before their group is formed. */
-    List<CoordinatorInfo> coordinators() {
-        return node.running().map(this::coordinators).orElse(List.of());
-    }
-
-    private List<CoordinatorInfo> coordinators(CoordinatorNode.Running running) {
-        Optional<String> leader = running.group().leader();
-        // Only the leader asks all of them again and again.
-        List<String> silent = running.group().leads() ? node.silentMembers() : List.of();
-        return node.members().stream()
-                .map(member -> new CoordinatorInfo(
-                        StoreId.parse(member).name(),
-                        node.httpAddress(member),
-                        leader.filter(member::equals).isPresent(),
-                        silent.contains(StoreId.parse(member).name())))
-                .toList();
+    private CoordinatorInfo coordinator(CoordinatorNode.Running running, String member, long wallMs) {
+        String name = StoreId.parse(member).name();
+        Optional<CoordinatorPhases.Heard> heard = node.heard(member);
+        ProcessReport report = heard.map(CoordinatorPhases.Heard::report).orElse(ProcessReport.UNKNOWN);
+        long permittedMs = running.group()
+                .journal()
+                .newest(EventKinds.COORDINATOR_STOPPING, name)
+                .map(Event::atMs)
+                .orElse(0L);
+        PhaseAndReason phase = CoordinatorPhases.of(heard, permittedMs, wallMs);
+        return new CoordinatorInfo(
+                name,
+                node.httpAddress(member),
+                running.group().leader().filter(member::equals).isPresent(),
+                running.group().leads() && node.silentMembers().contains(name),
+                report.version(),
+                report.incarnation(),
+                phase.phase().word(),
+                phase.reason());
     }
 }

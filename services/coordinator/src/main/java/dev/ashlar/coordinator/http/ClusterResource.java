@@ -31,9 +31,11 @@ public class ClusterResource {
     private final CoordinatorNode node;
     private final ClusterAnswer answer;
     private final LeaderAnswer leader;
+    private final TimelineKeeper timelines;
 
     @Inject
-    ClusterResource(CoordinatorNode node, ClusterAnswer answer, LeaderAnswer leader) {
+    ClusterResource(CoordinatorNode node, ClusterAnswer answer, LeaderAnswer leader, TimelineKeeper timelines) {
+        this.timelines = timelines;
         this.node = node;
         this.answer = answer;
         this.leader = leader;
@@ -43,9 +45,16 @@ public class ClusterResource {
     @GET
     @Path("/cluster")
     public CompletionStage<ClusterView> cluster(
-            @Parameter(hidden = true) @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
-        return leader.ask(forwarded == null ? "" : forwarded)
-                .map(found -> found.orElseGet(answer::view))
+            @Parameter(hidden = true) @HeaderParam(LeaderAnswer.FORWARDED) String forwarded,
+            @Parameter(
+                            description = "With the timeline of the last 15 minutes",
+                            schema = @Schema(type = SchemaType.BOOLEAN))
+                    @QueryParam("timeline")
+                    String timeline) {
+        boolean withTimeline = "true".equals(timeline);
+        return leader.ask(forwarded == null ? "" : forwarded, withTimeline)
+                .map(found ->
+                        found.orElseGet(() -> withTimeline ? answer.view().with(timelines.timeline()) : answer.view()))
                 .toCompletionStage();
     }
 

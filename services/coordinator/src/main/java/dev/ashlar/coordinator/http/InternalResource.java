@@ -65,7 +65,7 @@ public class InternalResource {
     @Path("/stores/heartbeat")
     public HeartbeatResponse heartbeat(HeartbeatRequest beat) {
         HeartbeatRequest valid = Checks.valid(beat);
-        return control().heartbeat(valid).with(cluster.coordinators());
+        return control().heartbeat(valid).with(cluster.view());
     }
 
     /**

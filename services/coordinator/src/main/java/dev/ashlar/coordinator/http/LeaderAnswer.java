@@ -45,7 +45,7 @@ public class LeaderAnswer {
      * The leader's answer; empty when this coordinator leads, when the leader is unknown or does not answer. Never
      * fails.
      */
-    Future<Optional<ClusterView>> ask(String forwarded) {
+    Future<Optional<ClusterView>> ask(String forwarded, boolean timeline) {
         String leader = node.running()
                 .filter(running -> forwarded.isEmpty() && !running.group().leads())
                 .flatMap(running -> running.group().leader())
@@ -57,7 +57,7 @@ public class LeaderAnswer {
         }
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.GET)
-                .setAbsoluteURI("http://" + leader + "/v1/cluster")
+                .setAbsoluteURI("http://" + leader + "/v1/cluster?timeline=" + timeline)
                 .putHeader(FORWARDED, node.name())
                 .setTimeout(TIMEOUT_MS);
         return access.exchange(http, options, Buffer.buffer())

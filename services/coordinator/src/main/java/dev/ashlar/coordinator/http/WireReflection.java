@@ -14,6 +14,7 @@ import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.OrderResult;
+import dev.ashlar.common.cluster.ProcessReport;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaCheck;
@@ -24,6 +25,7 @@ import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreLoad;
+import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.ReplicaRecord;
@@ -70,6 +72,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             Order.class,
             OrderResult.class,
             Problem.class,
+            ProcessReport.class,
             RegisterRequest.class,
             RegisterResponse.class,
             ReplicaCheck.class,
@@ -84,6 +87,9 @@ import dev.ashlar.coordinator.state.StoreRecord;
             StoreLoad.class,
             StopRequest.class,
             StoreRecord.class,
+            Timeline.class,
+            Timeline.Sample.class,
+            Timeline.PhaseChange.class,
             TransferRequest.class
         })
 final class WireReflection {

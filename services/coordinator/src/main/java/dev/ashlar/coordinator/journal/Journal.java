@@ -1,7 +1,9 @@
 package dev.ashlar.coordinator.journal;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.common.Limits;
@@ -11,6 +13,9 @@ import dev.ashlar.common.cluster.Event;
 public final class Journal {
     private final int max;
     private List<Event> events = new ArrayList<>();
+    private final Map<Topic, Event> newestByTopic = new HashMap<>();
+
+    private record Topic(String kind, String subject) {}
 
     public Journal() {
         this(Limits.EVENTS_MAX);
@@ -23,15 +28,22 @@ public final class Journal {
     /** Appends events. Their ids continue those of the journal. */
     public synchronized void append(List<Event> more) {
         events.addAll(more);
+        more.forEach(this::index);
         // Trim only after 10% of growth, so that the cost of an append does not depend on the size of the journal.
         if (events.size() > max + max / 10) {
-            events = new ArrayList<>(events.subList(events.size() - max, events.size()));
+            reset(events.subList(events.size() - max, events.size()));
         }
     }
 
     /** Replaces all events. */
     public synchronized void reset(List<Event> all) {
         events = new ArrayList<>(all);
+        newestByTopic.clear();
+        events.forEach(this::index);
+    }
+
+    private void index(Event event) {
+        newestByTopic.put(new Topic(event.kind(), event.subject()), event);
     }
 
     /** The first {@code limit} events with an id above {@code after}. */
@@ -49,6 +61,11 @@ public final class Journal {
         return events.reversed().stream()
                 .filter(event -> event.kind().equals(kind))
                 .findFirst();
+    }
+
+    /** The newest event of a kind about one subject. Takes constant time. */
+    public synchronized Optional<Event> newest(String kind, String subject) {
+        return Optional.ofNullable(newestByTopic.get(new Topic(kind, subject)));
     }
 
     /** The id of the newest event, 0 when there is none. */

@@ -53,6 +53,7 @@ public final class Observations {
     private final Map<Integer, Integrity> integrity = new HashMap<>();
     private final MissingVoters missing = new MissingVoters();
     private final Map<StoreId, LogPosition> logPositions = new HashMap<>();
+    private final Map<StoreId, Long> lagEntries = new HashMap<>();
     private Map<Integer, Map<Long, String>> damaged = Map.of();
     /** Whether the stores that had registered before this coordinator led are known. */
     private boolean knowsRegistrations;
@@ -102,6 +103,7 @@ public final class Observations {
             recordLeader(state, report, nowMs);
             recordMembers(report);
         });
+        lagEntries.put(id, replicas.values().stream().mapToLong(this::lag).max().orElse(0));
         beat.checks().forEach(check -> recordCheck(state, id, check));
         missing.onHeartbeat(state, id, beat, nowMs);
         if (beat.logPosition() > 0) {
@@ -132,6 +134,20 @@ public final class Observations {
     public synchronized long rememberedIncarnation(StoreId id) {
         LogPosition known = logPositions.get(id);
         return known == null ? 0 : known.incarnation();
+    }
+
+    /**
+     * The lag of a replica whose report arrives now. The leader's commit index is older than this report, so the time
+     * between two heartbeats does not count as lag.
+     */
+    private long lag(ReplicaReport report) {
+        LeaderSeen leader = leaders.get(report.shard());
+        return Math.max(report.lagEntries(), leader == null ? 0 : leader.commitIndex() - report.appliedIndex());
+    }
+
+    /** By store: the committed entries that its slowest replica had not applied at the last heartbeat. */
+    public synchronized Map<StoreId, Long> lagEntries() {
+        return Map.copyOf(lagEntries);
     }
 
     private static long readySinceMs(HeartbeatRequest beat, Optional<StoreSeen> before, long nowMs) {
@@ -181,6 +197,7 @@ public final class Observations {
         changesSinceMs.keySet().retainAll(running);
         stores.keySet().removeIf(id -> state.store(id).isEmpty());
         registrations.keySet().removeIf(id -> state.store(id).isEmpty());
+        lagEntries.keySet().removeIf(id -> state.store(id).isEmpty());
         logPositions.keySet().removeIf(id -> state.store(id).isEmpty());
         state.presentStores().forEach(store -> recordRegistration(store, nowMs));
         knowsRegistrations = true;

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.view;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
@@ -41,14 +42,16 @@ public final class ClusterViews {
      * All stores, without lost disks that hold no replica. {@code lastSeenMsAgo} is -1 for a store that this leader has
      * not heard.
      */
-    public static List<StoreInfo> stores(ClusterState state, Observed observed, long nowMs) {
+    public static List<StoreInfo> stores(ClusterState state, StorePhases phases) {
         return state.stores().values().stream()
                 .filter(store -> store.presence() != Presence.LOST || state.hostsReplicas(store.id()))
-                .map(store -> store(state, store, observed, nowMs))
+                .map(store -> store(state, store, phases))
                 .toList();
     }
 
-    private static StoreInfo store(ClusterState state, StoreRecord store, Observed observed, long nowMs) {
+    private static StoreInfo store(ClusterState state, StoreRecord store, StorePhases phases) {
+        Observed observed = phases.observed();
+        long nowMs = phases.nowMs();
         Optional<StoreSeen> seen = observed.store(store.id()).filter(s -> s.incarnation() == store.incarnation());
         int leaders = 0;
         int replicas = 0;
@@ -63,6 +66,8 @@ public final class ClusterViews {
         }
         boolean aboutToStop = store.state() == StoreState.UP
                 && seen.filter(s -> s.state() == StoreState.DRAINING).isPresent();
+        PhaseAndReason phase = phases.of(store);
+        Optional<StoreSeen> running = seen.filter(s -> phase.phase() != Phase.DOWN);
         return new StoreInfo(
                 store.id().name(),
                 store.id().diskId(),
@@ -77,6 +82,9 @@ public final class ClusterViews {
                 replicas,
                 seen.map(StoreSeen::dataBytes).orElse(0L),
                 seen.map(StoreSeen::alarms).orElse(List.of()),
-                seen.map(StoreSeen::load).orElse(null));
+                running.map(StoreSeen::load).orElse(null),
+                phase.phase().word(),
+                phase.reason(),
+                running.isPresent() ? phases.lagEntries(store) : 0);
     }
 }

@@ -5,6 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.membership.LeaderSeen;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.membership.StoreSeen;
@@ -22,8 +26,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * <ol>
  *   <li>{@code unavailable}: some keys can be neither read nor written, because the shards are not placed yet or a
  *       shard has no leader.
- *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, lags behind or has an
- *       alarm. Also while a new leading coordinator is still collecting heartbeats.
+ *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, starts, stops, lags
+ *       behind or has an alarm. Also while a new leading coordinator is still collecting heartbeats.
  *   <li>{@code ok}: none of this.
  * </ol>
  *
@@ -69,14 +73,37 @@ public record Health(String word, List<String> problems) {
         return new Health(!leaderless.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded", all);
     }
 
-    /** This health with additional problems. */
-    public Health with(List<String> more) {
+    /** This health with a problem for each process that does not simply serve, unless it has one for that already. */
+    public Health with(List<StoreInfo> stores, List<CoordinatorInfo> coordinators) {
+        List<String> more = new ArrayList<>();
+        for (StoreInfo store : stores) {
+            StoreState agreed = StoreState.of(store.state());
+            if (agreed != StoreState.DOWN && agreed != StoreState.LOST) {
+                phase(store.name(), store.phase(), store.phaseReason()).ifPresent(more::add);
+            }
+        }
+        for (CoordinatorInfo coordinator : coordinators) {
+            if (!coordinator.silent()) {
+                phase(coordinator.name(), coordinator.phase(), coordinator.phaseReason())
+                        .ifPresent(more::add);
+            }
+        }
         if (more.isEmpty()) {
             return this;
         }
         List<String> all = new ArrayList<>(problems);
         all.addAll(more);
         return new Health(word.equals("ok") ? "degraded" : word, all);
+    }
+
+    private static Optional<String> phase(String name, String word, String reason) {
+        Phase phase = Phase.of(word);
+        String detail = reason.isEmpty() ? "" : ": " + reason;
+        return switch (phase) {
+            case SERVING, UNKNOWN -> Optional.empty();
+            case WAITING_TO_STOP -> Optional.of(name + " waits to stop" + detail);
+            case STARTING, CATCHING_UP, STOPPING, DOWN -> Optional.of(name + " is " + phase.text() + detail);
+        };
     }
 
     private static Optional<String> damage(Observed observed, ShardRecord shard, ReplicaRecord replica) {

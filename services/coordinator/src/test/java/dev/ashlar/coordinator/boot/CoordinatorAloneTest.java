@@ -386,6 +386,11 @@ class CoordinatorAloneTest {
             long minFreeBytes)
             implements CoordinatorConfig {
         @Override
+        public Optional<String> version() {
+            return Optional.of("1.2.3");
+        }
+
+        @Override
         public long stopTimeoutMs() {
             return 0;
         }

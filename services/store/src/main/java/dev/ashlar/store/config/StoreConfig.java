@@ -18,6 +18,12 @@ public interface StoreConfig {
     @WithDefault("${HOSTNAME:store-0}")
     String name();
 
+    /**
+     * Version that the process reports, or an image reference whose tag is that version. Images set it to their tag;
+     * the default is the version of the build.
+     */
+    Optional<String> version();
+
     /** Directory of the replicas and the log. */
     @WithDefault("/data")
     String dataDir();

@@ -2,13 +2,19 @@ package dev.ashlar.store.http;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 
 import io.smallrye.common.annotation.NonBlocking;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.cluster.ClusterView;
@@ -16,10 +22,12 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
+import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Pulse;
 import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.LiveView;
 import dev.ashlar.store.membership.MapState;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.membership.Registration;
@@ -28,17 +36,23 @@ import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code GET /v1/cluster}: the cluster as this store sees it. The map is the one the coordinators gave last; of the
- * shards that have a replica here, leader, term and revision are what that replica knows, which is newer.
+ * shards that have a replica here, leader, term and revision are what that replica knows, which is newer. Clients
+ * route by this view, so it never waits for a coordinator. With {@code live} or {@code timeline} the response is the
+ * leading coordinator's own, if that can be reached.
  */
 @Path("/v1/cluster")
 public class ClusterResource {
+    private static final String NO_LEADER = " has no leader";
+
     private final ClusterMap map;
     private final Membership membership;
     private final Replicas replicas;
     private final Access access;
+    private final LiveView leading;
 
     @Inject
-    public ClusterResource(ClusterMap map, Membership membership, Replicas replicas, Access access) {
+    public ClusterResource(ClusterMap map, Membership membership, Replicas replicas, Access access, LiveView leading) {
+        this.leading = leading;
         this.map = map;
         this.membership = membership;
         this.replicas = replicas;
@@ -48,12 +62,36 @@ public class ClusterResource {
     @GET
     @NonBlocking
     @Produces(MediaType.APPLICATION_JSON)
-    public ClusterView cluster() {
+    public CompletionStage<ClusterView> cluster(
+            @Parameter(
+                            description =
+                                    "The view of the leading coordinator, with load and lag, if it can be reached",
+                            schema = @Schema(type = SchemaType.BOOLEAN))
+                    @QueryParam("live")
+                    String live,
+            @Parameter(
+                            description = "As live, with the timeline of the last 15 minutes",
+                            schema = @Schema(type = SchemaType.BOOLEAN))
+                    @QueryParam("timeline")
+                    String timeline) {
+        boolean withTimeline = "true".equals(timeline);
+        return withTimeline || "true".equals(live)
+                ? leading.ask(withTimeline)
+                        .map(found -> found.orElseGet(this::ownView))
+                        .toCompletionStage()
+                : CompletableFuture.completedFuture(ownView());
+    }
+
+    private ClusterView ownView() {
         MapState state = map.state();
         Registration registration = membership.registration();
+        boolean current = map.confirmed() && registration.problem().isEmpty();
         List<String> problems = new ArrayList<>();
-        if (!registration.problem().isEmpty()) {
-            problems.add("coordinator: " + registration.problem());
+        if (!current) {
+            problems.add("coordinator: "
+                    + (registration.problem().isEmpty()
+                            ? "this store has just started and has no current map yet"
+                            : registration.problem()));
         }
         if (replicas.diskFull()) {
             problems.add("disk_full: " + membership.name() + " takes no writes until there is space");
@@ -69,16 +107,23 @@ public class ClusterResource {
         replicas.damaged()
                 .forEach(
                         (shard, damage) -> problems.add("shard " + shard + ": the replica here is damaged: " + damage));
-        problems.addAll(elsewhere(membership.name(), state.stores()));
-        map.coordinators().stream()
-                .filter(CoordinatorInfo::silent)
-                .forEach(coordinator -> problems.add(coordinator.name() + " (coordinator) does not answer"));
+        if (current && map.problems().isPresent()) {
+            // What the replicas here know of leaders is newer.
+            map.problems().orElse(List.of()).stream()
+                    .filter(problem -> !problem.endsWith(NO_LEADER))
+                    .forEach(problems::add);
+        } else {
+            problems.addAll(elsewhere(membership.name(), state.stores()));
+            map.coordinators().stream()
+                    .filter(CoordinatorInfo::silent)
+                    .forEach(coordinator -> problems.add(coordinator.name() + " (coordinator) does not answer"));
+        }
         List<ShardInfo> shards = state.map().stream().map(this::seenHere).toList();
         boolean leaderless = false;
         for (ShardInfo shard : shards) {
             if (shard.leaderReplica() == 0) {
                 leaderless = true;
-                problems.add("shard " + shard.shard() + " has no leader");
+                problems.add("shard " + shard.shard() + NO_LEADER);
             }
         }
         return new ClusterView(
@@ -87,17 +132,19 @@ public class ClusterResource {
                 false,
                 state.epoch(),
                 shards,
-                // A store does not hear the others: what it was told is as old as its map.
-                state.stores().stream()
-                        .map(store -> store.atRest().withLastSeenMsAgo(-1))
-                        .toList(),
-                map.coordinators().isEmpty() ? coordinators(registration) : map.coordinators(),
+                state.stores().stream().map(store -> store.secondHand(current)).toList(),
+                map.coordinators().isEmpty()
+                        ? coordinators(registration)
+                        : map.coordinators().stream()
+                                .map(each -> current ? each : each.outdated())
+                                .toList(),
                 leaderless || shards.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded",
                 problems,
-                access.isOn());
+                access.isOn(),
+                Timeline.NONE);
     }
 
-    /** What the coordinators say of the other stores: of itself a store knows more. */
+    /** The problems of the other stores by the map, when no coordinator reports the problems itself. */
     static List<String> elsewhere(String self, List<StoreInfo> stores) {
         List<String> problems = new ArrayList<>();
         for (StoreInfo store : stores) {

@@ -24,6 +24,7 @@ public class RecentLoad {
     private final LongAdder reads = new LongAdder();
     private final LongAdder writes = new LongAdder();
     private final LongAdder failed = new LongAdder();
+    private final LongAdder latencyMicros = new LongAdder();
     private final LongAdder[] within =
             Stream.generate(LongAdder::new).limit(WITHIN_MS.length).toArray(LongAdder[]::new);
     private final Deque<Sample> samples = new ArrayDeque<>();
@@ -31,6 +32,7 @@ public class RecentLoad {
     /** Counts an answer. */
     void add(boolean read, boolean isFailed, long nanos) {
         (read ? reads : writes).increment();
+        latencyMicros.add(nanos / 1_000);
         if (isFailed) {
             failed.increment();
         }
@@ -63,7 +65,10 @@ public class RecentLoad {
                 perSecond(last.reads() - first.reads(), seconds),
                 perSecond(last.writes() - first.writes(), seconds),
                 perSecond(last.failed() - first.failed(), seconds),
-                p99Ms(first, last));
+                p99Ms(first, last),
+                last.reads() + last.writes(),
+                last.failed(),
+                latencyMicros.sum() / 1_000);
     }
 
     private static double perSecond(long count, double seconds) {

@@ -50,7 +50,7 @@ public class StoreGauges {
         this.integrity = integrity;
         Gauge.builder("ashlar_build_info", () -> 1)
                 .description("Always 1; the label has the version of this process")
-                .tag("version", StoreNode.version())
+                .tag("version", node.version())
                 .register(registry);
         certificate(registry, access, "tls.crt", Certificates::certificateExpiry);
         certificate(registry, access, "ca.crt", Certificates::caExpiry);

@@ -14,13 +14,17 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
+import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.common.disk.StartRefusedException;
+import dev.ashlar.node.config.Versions;
+import dev.ashlar.node.stop.RunMarker;
 import dev.ashlar.node.stop.SafeStop;
 import dev.ashlar.raft.HostOptions;
 import dev.ashlar.raft.PeerSecurity;
@@ -75,6 +79,7 @@ public class StoreNode {
     private volatile boolean draining;
     private volatile int exitCode;
     private volatile DataDirectory directory;
+    private volatile RunMarker marker;
     private boolean stopped;
     private Watchdog watchdog;
 
@@ -172,7 +177,7 @@ public class StoreNode {
             return;
         }
         stopped = true;
-        awaitSafeStop();
+        boolean permitted = awaitSafeStop();
         draining = true;
         LOG.info("stopping: moving leaderships away");
         connectionDrain.begin();
@@ -180,6 +185,11 @@ public class StoreNode {
         drain.run(config.drainTimeoutMs());
         connectionDrain.await(CONNECTION_DRAIN_MS);
         etcd.close();
+        if (exitCode == 0) {
+            membership.reportLast(new StoreEvent(
+                    EventKinds.STORE_STOPPED,
+                    permitted ? "planned stop" : "planned stop, without waiting for the other stores"));
+        }
         membership.stop();
         watchdog.close();
         try {
@@ -188,23 +198,29 @@ public class StoreNode {
         } catch (IOException e) {
             LOG.errorf("the replicas were not closed cleanly; the next start replays the log: %s", e.getMessage());
         }
+        if (marker != null && exitCode == 0) {
+            marker.stopped();
+        }
         directory.close();
     }
 
     /**
      * Waits until the other stores can spare this one. A process that ends because of a fault is of no use to them and
      * does not wait.
+     *
+     * @return false when the wait was cut short
      */
-    private void awaitSafeStop() {
+    private boolean awaitSafeStop() {
         if (draining) {
-            return;
+            return false;
         }
         try {
             SafeStop.Question question = ownStop.question(config.name(), config.decommissionTimeoutMs());
-            SafeStop.hurriedBySignal()
+            return SafeStop.hurriedBySignal()
                     .await(() -> draining ? GateAnswer.of(List.of()) : question.ask(), config.stopTimeoutMs());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
+            return false;
         }
     }
 
@@ -219,6 +235,10 @@ public class StoreNode {
     }
 
     private void openReplicas(RegisterResponse response) throws IOException {
+        marker = new RunMarker(directory.path(), version());
+        if (!marker.crash().isEmpty()) {
+            membership.report(new StoreEvent(EventKinds.STORE_CRASHED, marker.crash()));
+        }
         replicas.finalizedAt(directory.format());
         replicas.start(
                 storage,
@@ -265,6 +285,9 @@ public class StoreNode {
     private void exit(String message) {
         LOG.errorf("the store exits: %s", message);
         exitCode = EXIT_STOPPED;
+        if (marker != null) {
+            marker.failed(message);
+        }
         draining = true;
         Quarkus.asyncExit(EXIT_STOPPED);
     }
@@ -320,9 +343,8 @@ public class StoreNode {
         return ConfigProvider.getConfig().getValue("quarkus.http.port", Integer.class);
     }
 
-    static String version() {
-        return ConfigProvider.getConfig()
-                .getOptionalValue("quarkus.application.version", String.class)
-                .orElse("0");
+    /** The version that this process reports. */
+    String version() {
+        return Versions.of(config.version());
     }
 }

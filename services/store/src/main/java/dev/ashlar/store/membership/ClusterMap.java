@@ -30,6 +30,8 @@ public class ClusterMap {
 
     private volatile View view = view(MapState.EMPTY);
     private volatile List<CoordinatorInfo> coordinators = List.of();
+    private volatile Optional<List<String>> problems = Optional.empty();
+    private volatile boolean confirmed;
     private MapFile file;
     /** Whether the file is older than the map in memory, because the disk was full. */
     private boolean unwritten;
@@ -47,6 +49,16 @@ public class ClusterMap {
     /** The coordinators as the leading one knew them last; none before its first answer. */
     public List<CoordinatorInfo> coordinators() {
         return coordinators;
+    }
+
+    /** The problems of the cluster by the last heartbeat response; empty when the coordinator's version sends none. */
+    public Optional<List<String>> problems() {
+        return problems;
+    }
+
+    /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
+    public boolean confirmed() {
+        return confirmed;
     }
 
     /** Number of shards of the cluster; 0 while it is unknown. */
@@ -93,6 +105,7 @@ public class ClusterMap {
     void update(HeartbeatResponse response) {
         // A coordinator of an earlier version does not say, and what another said may be outdated.
         coordinators = response.coordinators() == null ? List.of() : response.coordinators();
+        problems = Optional.ofNullable(response.problems());
         MapState old = view.state();
         boolean newMap =
                 response.shards() != null && !response.shards().isEmpty() && response.mapEpoch() >= old.epoch();
@@ -109,6 +122,7 @@ public class ClusterMap {
             }
             unwritten = true;
         }
+        confirmed = true;
     }
 
     private void replace(MapState state) throws IOException {

@@ -137,6 +137,14 @@ public class Membership {
         }
     }
 
+    /** Reports the last event of this process at once. Waits a second at most for the coordinators to take it. */
+    public void reportLast(StoreEvent event) {
+        MembershipAgent running = agent;
+        if (running != null) {
+            running.reportLast(event);
+        }
+    }
+
     /** Result of asking the coordinators to move all replicas off this store. */
     public sealed interface DecommissionResult {
         /** The replicas move to other stores. */

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 
 import org.jboss.logging.Logger;
 
@@ -49,6 +51,8 @@ final class MembershipAgent implements AutoCloseable {
      */
     private static final long STARTING_BEATS_FOR_NANOS = 15_000_000_000L;
 
+    private static final long LAST_REPORT_MS = 1_000;
+
     private static final String REGISTER = "/internal/v1/stores/register";
     private static final String HEARTBEAT = "/internal/v1/stores/heartbeat";
 
@@ -78,6 +82,9 @@ final class MembershipAgent implements AutoCloseable {
     private final Owner owner;
     private final Thread thread;
     private final PendingEvents notices = new PendingEvents();
+    /** A permit ends the pause before the next heartbeat. */
+    private final Semaphore beatNow = new Semaphore(0);
+
     private volatile Registration registration = Registration.NONE;
     private volatile boolean closed;
     /** Number of the view of the cluster that the map came with. A new leading coordinator starts a new numbering. */
@@ -115,6 +122,20 @@ final class MembershipAgent implements AutoCloseable {
     /** Queues an event for the next heartbeat, or drops it when too many are waiting. */
     void report(StoreEvent event) {
         notices.add(event);
+    }
+
+    /** Sends an event with a heartbeat of its own, and waits for the response if a coordinator is reachable. */
+    void reportLast(StoreEvent event) {
+        if (!registration.problem().isEmpty()) {
+            return;
+        }
+        notices.add(event);
+        beatNow.release();
+        try {
+            notices.awaitSent(LAST_REPORT_MS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Stops the heartbeats and accepts no more orders. */
@@ -291,7 +312,8 @@ final class MembershipAgent implements AutoCloseable {
                 registration = new Registration(true, false, false, registered.incarnation(), "", e.getMessage());
             }
             boolean hurry = starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS;
-            Thread.sleep(hurry ? Math.min(intervalMs, STARTING_BEAT_MS) : intervalMs);
+            var unused = beatNow.tryAcquire(
+                    hurry ? Math.min(intervalMs, STARTING_BEAT_MS) : intervalMs, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -329,10 +351,10 @@ final class MembershipAgent implements AutoCloseable {
         if (!registration.problem().isEmpty()) {
             LOG.infof("coordinator %s answers again", coordinators.last());
         }
+        map.update(response);
         registration = new Registration(true, false, false, incarnation, coordinators.last(), "");
         orders.reported(results);
         notices.sent(reported);
-        map.update(response);
         view = response.view();
         orders.take(response.orders());
         owner.format(response.format());

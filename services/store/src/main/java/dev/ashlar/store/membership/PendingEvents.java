@@ -3,6 +3,7 @@ package dev.ashlar.store.membership;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.StoreEvent;
@@ -31,5 +32,14 @@ final class PendingEvents {
     /** Removes the events of a heartbeat that got a response. */
     synchronized void sent(List<StoreEvent> events) {
         events.forEach(event -> queue.remove());
+        notifyAll();
+    }
+
+    /** Waits until no event is left, at most for the given time. */
+    synchronized void awaitSent(long ms) throws InterruptedException {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+        while (!queue.isEmpty() && endNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+        }
     }
 }

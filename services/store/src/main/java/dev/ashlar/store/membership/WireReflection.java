@@ -6,6 +6,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
@@ -21,6 +22,7 @@ import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreLoad;
+import dev.ashlar.common.cluster.Timeline;
 
 /** Registration of the records that become JSON, so that a native image keeps the parts that Jackson needs. */
 @RegisterForReflection(
@@ -45,7 +47,11 @@ import dev.ashlar.common.cluster.StoreLoad;
             ShardInfo.class,
             StopRequest.class,
             StoreInfo.class,
-            StoreLoad.class
+            StoreLoad.class,
+            Timeline.class,
+            Timeline.Sample.class,
+            Timeline.PhaseChange.class,
+            Event.class
         })
 final class WireReflection {
     private WireReflection() {}

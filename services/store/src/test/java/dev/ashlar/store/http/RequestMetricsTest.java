@@ -47,7 +47,7 @@ class RequestMetricsTest {
         metrics.of("etcd", "Put", Kind.PUT).record(Outcome.UNAVAILABLE, 3_000 * MS, true);
         metrics.of("etcd", "Lock", Kind.LOCK).record(Outcome.OK, 50_000 * MS, false);
 
-        assertThat(recent.at(1_000 * MS)).isEqualTo(new StoreLoad(1, 1, 1, 5_000));
+        assertThat(recent.at(1_000 * MS)).isEqualTo(new StoreLoad(1, 1, 1, 5_000, 2, 1, 3_001));
     }
 
     @Test

@@ -16,7 +16,25 @@ public record BootstrapStatus(
         String clusterId,
         List<String> members,
         int dataFormat,
-        long replica) {
+        long replica,
+        ProcessReport process) {
+
+    public BootstrapStatus {
+        process = process == null ? ProcessReport.UNKNOWN : process;
+    }
+
+    /** State without a report of the process. */
+    public BootstrapStatus(
+            String name,
+            String diskId,
+            String peerAddress,
+            String httpAddress,
+            String clusterId,
+            List<String> members,
+            int dataFormat,
+            long replica) {
+        this(name, diskId, peerAddress, httpAddress, clusterId, members, dataFormat, replica, null);
+    }
     /** State of a founding member, or of a coordinator without a group. */
     public BootstrapStatus(
             String name,

@@ -3,7 +3,7 @@ package dev.ashlar.common.cluster;
 import java.util.List;
 
 /**
- * Response of {@code GET /v1/cluster}. {@code source} is the process that responded; {@code authoritative} is true from
+ * Response of {@code GET /v1/cluster}. {@code source} is the process whose view it is; {@code authoritative} is true from
  * the leading coordinator; {@code health} is ok, degraded or unavailable, and {@code problems} gives the reasons.
  */
 public record ClusterView(
@@ -16,4 +16,25 @@ public record ClusterView(
         List<CoordinatorInfo> coordinators,
         String health,
         List<String> problems,
-        boolean auth) {}
+        boolean auth,
+        Timeline timeline) {
+
+    public ClusterView {
+        timeline = timeline == null ? Timeline.NONE : timeline;
+    }
+
+    public ClusterView with(Timeline other) {
+        return new ClusterView(
+                clusterId,
+                source,
+                authoritative,
+                mapEpoch,
+                shards,
+                stores,
+                coordinators,
+                health,
+                problems,
+                auth,
+                other);
+    }
+}

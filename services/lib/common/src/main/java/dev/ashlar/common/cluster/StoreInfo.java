@@ -3,8 +3,11 @@ package dev.ashlar.common.cluster;
 import java.util.List;
 
 /**
- * A store as the coordinator knows it. {@code state} is the word of a {@link StoreState}; the addresses are host:port;
- * {@code load} is {@link StoreLoad#UNKNOWN} when nobody has told it.
+ * A store as the coordinator knows it. {@code state} is the word of a {@link StoreState}, {@code phase} that of a
+ * {@link Phase}; the addresses are host:port; {@code load} is {@link StoreLoad#UNKNOWN} when nobody has reported it.
+ *
+ * @param phaseReason for people: for whom the store waits, or why it is down; may be empty
+ * @param lagEntries committed log entries that the slowest replica of the store had not applied at its last heartbeat
  */
 public record StoreInfo(
         String name,
@@ -20,12 +23,22 @@ public record StoreInfo(
         int replicas,
         long dataBytes,
         List<String> alarms,
-        StoreLoad load) {
+        StoreLoad load,
+        String phase,
+        String phaseReason,
+        long lagEntries) {
+
+    /** A coordinator of an older version reports no phase. It is then derived from the state. */
     public StoreInfo {
         load = load == null ? StoreLoad.UNKNOWN : load;
+        phaseReason = phaseReason == null ? "" : phaseReason;
+        if (phase == null || phase.isEmpty()) {
+            StoreState agreed = StoreState.of(state);
+            phase = (agreed == StoreState.DOWN || agreed == StoreState.LOST ? Phase.DOWN : Phase.SERVING).word();
+        }
     }
 
-    /** A store whose load is unknown. */
+    /** A store without load, phase and lag. */
     public StoreInfo(
             String name,
             String diskId,
@@ -54,29 +67,27 @@ public record StoreInfo(
                 replicas,
                 dataBytes,
                 alarms,
-                null);
+                null,
+                "",
+                "",
+                0);
     }
 
     /** A copy without what changes all the time: the time since the last heartbeat is 0, or -1 without one. */
     public StoreInfo atRest() {
-        return new StoreInfo(
-                name,
-                diskId,
-                zone,
-                state,
-                incarnation,
-                httpAddress,
-                peerAddress,
-                version,
-                Math.min(0, lastSeenMsAgo),
-                leaders,
-                replicas,
-                dataBytes,
-                alarms);
+        return withoutFigures(Math.min(0, lastSeenMsAgo), phase, phaseReason);
     }
 
-    /** A copy with another time since the last heartbeat, -1 when the sender has received none. */
-    public StoreInfo withLastSeenMsAgo(long ms) {
+    /**
+     * A copy for a store to pass on. That store receives no heartbeats, so it has no current figures.
+     *
+     * @param current whether a coordinator has confirmed the phase lately
+     */
+    public StoreInfo secondHand(boolean current) {
+        return current ? withoutFigures(-1, phase, phaseReason) : withoutFigures(-1, Phase.UNKNOWN.word(), "");
+    }
+
+    private StoreInfo withoutFigures(long seenMsAgo, String newPhase, String reason) {
         return new StoreInfo(
                 name,
                 diskId,
@@ -86,11 +97,14 @@ public record StoreInfo(
                 httpAddress,
                 peerAddress,
                 version,
-                ms,
+                seenMsAgo,
                 leaders,
                 replicas,
                 dataBytes,
                 alarms,
-                load);
+                null,
+                newPhase,
+                reason,
+                0);
     }
 }

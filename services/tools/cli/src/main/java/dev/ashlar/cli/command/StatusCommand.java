@@ -40,7 +40,7 @@ public final class StatusCommand implements Command {
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         check = given.has("--check");
-        Answer answer = root.stores().ask(Call.get("/v1/cluster"));
+        Answer answer = root.stores().ask(Call.get("/v1/cluster?live=true"));
         ClusterView view = ClusterJson.view(JsonValue.of(answer));
         if (root.output() == OutputFormat.json) {
             root.terminal().out().println(JsonValue.of(answer));

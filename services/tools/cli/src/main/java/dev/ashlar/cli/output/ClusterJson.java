@@ -2,13 +2,17 @@ package dev.ashlar.cli.output;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.cluster.StoreLoad;
+import dev.ashlar.common.cluster.Timeline;
 
 /** The answer of {@code GET /v1/cluster} as records. Fields that another version does not send are empty. */
 public final class ClusterJson {
@@ -25,7 +29,11 @@ public final class ClusterJson {
                         text(each, "name"),
                         text(each, "http_address"),
                         each.path("leader").asBoolean(),
-                        each.path("silent").asBoolean())));
+                        each.path("silent").asBoolean(),
+                        text(each, "version"),
+                        each.path("incarnation").asLong(),
+                        text(each, "phase"),
+                        text(each, "phase_reason"))));
         return new ClusterView(
                 text(json, "cluster_id"),
                 text(json, "source"),
@@ -36,7 +44,39 @@ public final class ClusterJson {
                 coordinators,
                 text(json, "health"),
                 texts(json.path("problems")),
-                json.path("auth").asBoolean());
+                json.path("auth").asBoolean(),
+                timeline(json.path("timeline")));
+    }
+
+    private static Timeline timeline(JsonValue json) {
+        return new Timeline(
+                json.path("from_ms").asLong(),
+                json.path("to_ms").asLong(),
+                json.path("step_ms").asLong(),
+                list(
+                        json.path("samples"),
+                        each -> new Timeline.Sample(
+                                each.path("at_ms").asLong(),
+                                fraction(each, "requests_per_s"),
+                                each.path("failed").asLong(),
+                                each.path("p99_ms").asLong(),
+                                each.path("restarts").asInt(),
+                                each.path("leader_changes").asInt())),
+                list(
+                        json.path("changes"),
+                        each -> new Timeline.PhaseChange(
+                                each.path("at_ms").asLong(),
+                                text(each, "process"),
+                                text(each, "phase"),
+                                text(each, "version"))),
+                list(
+                        json.path("events"),
+                        each -> new Event(
+                                each.path("id").asLong(),
+                                each.path("at_ms").asLong(),
+                                text(each, "kind"),
+                                text(each, "subject"),
+                                text(each, "reason"))));
     }
 
     private static ShardInfo shard(JsonValue json) {
@@ -68,17 +108,45 @@ public final class ClusterJson {
                 json.path("leaders").asInt(),
                 json.path("replicas").asInt(),
                 json.path("data_bytes").asLong(),
-                texts(json.path("alarms")));
+                texts(json.path("alarms")),
+                load(json.path("load")),
+                text(json, "phase"),
+                text(json, "phase_reason"),
+                json.path("lag_entries").asLong());
+    }
+
+    private static StoreLoad load(JsonValue json) {
+        return new StoreLoad(
+                fraction(json, "reads_per_s"),
+                fraction(json, "writes_per_s"),
+                fraction(json, "failed_per_s"),
+                json.path("p99_ms").asLong(),
+                json.path("requests_total").asLong(),
+                json.path("failed_total").asLong(),
+                json.path("latency_ms_total").asLong());
     }
 
     /** The texts of a list. */
     public static List<String> texts(JsonValue list) {
-        List<String> texts = new ArrayList<>();
-        list.forEach(each -> texts.add(each.asText()));
-        return texts;
+        return list(list, JsonValue::asText);
+    }
+
+    private static <T> List<T> list(JsonValue list, Function<JsonValue, T> item) {
+        List<T> items = new ArrayList<>();
+        list.forEach(each -> items.add(item.apply(each)));
+        return items;
     }
 
     private static String text(JsonValue json, String field) {
         return json.path(field).asText();
+    }
+
+    /** A number that need not be whole; 0 for anything else. */
+    private static double fraction(JsonValue json, String field) {
+        try {
+            return Double.parseDouble(text(json, field));
+        } catch (NumberFormatException absent) {
+            return 0;
+        }
     }
 }

@@ -40,6 +40,7 @@ public final class Health {
                 view.coordinators(),
                 found && OK.equals(view.health()) ? "degraded" : view.health(),
                 problems,
-                view.auth());
+                view.auth(),
+                view.timeline());
     }
 }

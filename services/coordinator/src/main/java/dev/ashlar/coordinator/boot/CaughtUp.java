@@ -1,6 +1,5 @@
-package dev.ashlar.coordinator.health;
+package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.raft.GroupStatus;
 
 /**
@@ -9,18 +8,18 @@ import dev.ashlar.raft.GroupStatus;
  * this one is ready: a rebuilt coordinator that does not vote yet would be counted towards a majority that does not
  * exist.
  */
-final class CaughtUp {
+public final class CaughtUp {
     private static final long LAG_ENTRIES_MAX = 1_000;
     private static final long STALENESS_MS_MAX = 10_000;
 
     private CaughtUp() {}
 
-    static boolean votes(CoordinatorNode.Running running) {
+    public static boolean votes(CoordinatorNode.Running running) {
         GroupStatus status = running.group().status();
         return status.voters().contains(status.local());
     }
 
-    static boolean isCaughtUp(CoordinatorNode.Running running) {
+    public static boolean isCaughtUp(CoordinatorNode.Running running) {
         GroupStatus status = running.group().status();
         return status.leader().isPresent()
                 && status.lagEntries() <= LAG_ENTRIES_MAX

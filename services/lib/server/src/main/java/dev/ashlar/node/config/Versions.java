@@ -1,0 +1,41 @@
+package dev.ashlar.node.config;
+
+import java.util.Optional;
+
+import org.eclipse.microprofile.config.ConfigProvider;
+
+import dev.ashlar.common.Limits;
+
+/** The version that a process reports: the tag of its image if it knows one, otherwise the version of the build. */
+public final class Versions {
+    /** Length of the part of a digest that is shown, as in {@code docker images}. */
+    private static final int DIGEST_CHARS = 12;
+
+    private Versions() {}
+
+    /** @param setting {@code ASHLAR_VERSION} */
+    public static String of(Optional<String> setting) {
+        return setting.map(Versions::tag).filter(tag -> !tag.isEmpty()).orElseGet(() -> ConfigProvider.getConfig()
+                .getOptionalValue("quarkus.application.version", String.class)
+                .orElse("0"));
+    }
+
+    /** The tag of an image reference, or else its digest; empty when it has neither. A plain version is returned as it is. */
+    static String tag(String reference) {
+        String[] nameAndDigest = reference.strip().split("@", 2);
+        String name = nameAndDigest[0];
+        // A colon before the last slash belongs to the port of a registry.
+        int colon = name.indexOf(':', name.lastIndexOf('/') + 1);
+        if (colon >= 0) {
+            return cut(name.substring(colon + 1), Limits.IDENTITY_CHARS_MAX);
+        }
+        if (nameAndDigest.length == 2) {
+            return cut(nameAndDigest[1].substring(nameAndDigest[1].indexOf(':') + 1), DIGEST_CHARS);
+        }
+        return name.contains("/") ? "" : cut(name, Limits.IDENTITY_CHARS_MAX);
+    }
+
+    private static String cut(String text, int chars) {
+        return text.substring(0, Math.min(chars, text.length()));
+    }
+}
