@@ -36,6 +36,12 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/ClusterView"
+      parameters:
+      - description: With the timeline of the last 15 minutes
+        schema:
+          type: boolean
+        name: timeline
+        in: query
   /v1/events:
     get:
       operationId: events
@@ -688,6 +694,8 @@ components:
             type: string
         auth:
           type: boolean
+        timeline:
+          $ref: "#/components/schemas/Timeline"
     ShardInfo:
       type: object
       required:
@@ -787,6 +795,13 @@ components:
             type: string
         load:
           $ref: "#/components/schemas/StoreLoad"
+        phase:
+          type: string
+        phase_reason:
+          type: string
+        lag_entries:
+          type: integer
+          format: int64
     CoordinatorInfo:
       type: object
       required:
@@ -802,6 +817,48 @@ components:
           type: boolean
         silent:
           type: boolean
+        version:
+          type: string
+        incarnation:
+          type: integer
+          format: int64
+        phase:
+          type: string
+        phase_reason:
+          type: string
+    PhaseChange:
+      type: object
+      properties:
+        at_ms:
+          type: integer
+          format: int64
+        process:
+          type: string
+        phase:
+          type: string
+        version:
+          type: string
+    Sample:
+      type: object
+      properties:
+        at_ms:
+          type: integer
+          format: int64
+        requests_per_s:
+          type: number
+          format: double
+        failed:
+          type: integer
+          format: int64
+        p99_ms:
+          type: integer
+          format: int64
+        restarts:
+          type: integer
+          format: int32
+        leader_changes:
+          type: integer
+          format: int32
     StoreLoad:
       type: object
       properties:
@@ -817,3 +874,36 @@ components:
         p99_ms:
           type: integer
           format: int64
+        requests_total:
+          type: integer
+          format: int64
+        failed_total:
+          type: integer
+          format: int64
+        latency_ms_total:
+          type: integer
+          format: int64
+    Timeline:
+      type: object
+      properties:
+        from_ms:
+          type: integer
+          format: int64
+        to_ms:
+          type: integer
+          format: int64
+        step_ms:
+          type: integer
+          format: int64
+        samples:
+          type: array
+          items:
+            $ref: "#/components/schemas/Sample"
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/PhaseChange"
+        events:
+          type: array
+          items:
+            $ref: "#/components/schemas/Event"

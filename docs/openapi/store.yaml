@@ -1051,6 +1051,18 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/ClusterView"
+      parameters:
+      - description: "The view of the leading coordinator, with load and lag, if it\
+          \ can be reached"
+        schema:
+          type: boolean
+        name: live
+        in: query
+      - description: "As live, with the timeline of the last 15 minutes"
+        schema:
+          type: boolean
+        name: timeline
+        in: query
 components:
   securitySchemes:
     token:
@@ -1970,6 +1982,8 @@ components:
             type: string
         auth:
           type: boolean
+        timeline:
+          $ref: "#/components/schemas/Timeline"
     ShardInfo:
       type: object
       required:
@@ -2069,6 +2083,13 @@ components:
             type: string
         load:
           $ref: "#/components/schemas/StoreLoad"
+        phase:
+          type: string
+        phase_reason:
+          type: string
+        lag_entries:
+          type: integer
+          format: int64
     CoordinatorInfo:
       type: object
       required:
@@ -2084,6 +2105,63 @@ components:
           type: boolean
         silent:
           type: boolean
+        version:
+          type: string
+        incarnation:
+          type: integer
+          format: int64
+        phase:
+          type: string
+        phase_reason:
+          type: string
+    Event:
+      type: object
+      properties:
+        id:
+          type: integer
+          format: int64
+        at_ms:
+          type: integer
+          format: int64
+        kind:
+          type: string
+        subject:
+          type: string
+        reason:
+          type: string
+    PhaseChange:
+      type: object
+      properties:
+        at_ms:
+          type: integer
+          format: int64
+        process:
+          type: string
+        phase:
+          type: string
+        version:
+          type: string
+    Sample:
+      type: object
+      properties:
+        at_ms:
+          type: integer
+          format: int64
+        requests_per_s:
+          type: number
+          format: double
+        failed:
+          type: integer
+          format: int64
+        p99_ms:
+          type: integer
+          format: int64
+        restarts:
+          type: integer
+          format: int32
+        leader_changes:
+          type: integer
+          format: int32
     StoreLoad:
       type: object
       properties:
@@ -2099,3 +2177,36 @@ components:
         p99_ms:
           type: integer
           format: int64
+        requests_total:
+          type: integer
+          format: int64
+        failed_total:
+          type: integer
+          format: int64
+        latency_ms_total:
+          type: integer
+          format: int64
+    Timeline:
+      type: object
+      properties:
+        from_ms:
+          type: integer
+          format: int64
+        to_ms:
+          type: integer
+          format: int64
+        step_ms:
+          type: integer
+          format: int64
+        samples:
+          type: array
+          items:
+            $ref: "#/components/schemas/Sample"
+        changes:
+          type: array
+          items:
+            $ref: "#/components/schemas/PhaseChange"
+        events:
+          type: array
+          items:
+            $ref: "#/components/schemas/Event"
