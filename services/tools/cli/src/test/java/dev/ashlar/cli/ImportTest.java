@@ -2,14 +2,21 @@ package dev.ashlar.cli;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -85,6 +92,14 @@ class ImportTest {
         assertThat(ashlar("\ufeff{\"key\":\"a\",\"text\":\"1\"}\r\n").exit()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void linesAreCountedWithAnyLineEnding(String ending) {
+        Ran ran = ashlar(String.join(ending, "{\"key\":\"a\",\"text\":\"1\"}", "", "{\"key\":\"b\"}", ""));
+
+        assertThat(ran.err()).contains("line 3, key b", "1 of 2");
+    }
+
     @Test
     void keysOfEtcdThatAreNotUtf8StopTheImport() {
         String export = "{\"header\":{\"revision\":9},\"kvs\":[" + kv("ok", "1") + "," + kv("\u00fea", "2") + ","
@@ -128,14 +143,114 @@ class ImportTest {
             strings = {
                 "[{\"key\":\"a\",\"flags\":0,\"value\":\"\"}",
                 "[{\"key\":\"a\",\"flags\":0,\"val",
-                "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\"}"
+                "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\"}",
+                "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"}],\"cou",
+                "{\"header\":{},\"kvs\":[{\"key\":\"YQ==\",\"value\":\"YQ==\"}],\"more\":true,\"count\":6}",
+                "{\"count\": 6, \"more\": true, \"kvs\": [{\"key\":\"YQ==\",\"value\":\"YQ==\"}]}",
+                "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"te"
             })
     void anExportThatWasCutIsRefused(String cut) {
-        Ran ran = ashlar(cut);
+        Ran ran = ashlar(cut, "--skip");
 
         assertThat(ran.exit()).isEqualTo(3);
         assertThat(ran.err()).contains("cut short", "Nothing was written");
         assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void anExportThatFailsMidwayCannotBeImported() {
+        try (FakeStore source = new FakeStore()
+                .answers(200, "{\"items\":[{\"key\":\"a\",\"value\":\"MQ==\"}],\"cursor\":\"next\"}")
+                .refuses(403, "forbidden", "the token was removed")) {
+            Ran exported = Ran.ashlar("export", "-e", source.url());
+
+            assertThat(exported.exit()).isEqualTo(3);
+            assertThat(ashlar(exported.out(), "--skip").err()).contains("cut short", "Nothing was written");
+            assertThat(store.asked).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                                 | it has no keys
+            '  '                                               | it has no keys
+            {"header":{},"kvs":[{"key":"YQ=="}],"count":1}     | --keys-only
+            {"header":{},"count":6}                            | --count-only
+            {"header":{}}{"header":{}}                         | one export at a time
+            {"key":"port","text":8080}                         | `text` must be a JSON string
+            """)
+    void anIncompleteInputIsAnError(String input, String message) {
+        Ran ran = ashlar(input);
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err()).contains(message);
+        assertThat(Ran.ashlar(Map.of(), input, "diff", "-", "-e", store.url()).exit())
+                .isEqualTo(3);
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void emptyValuesCanBeAllowed() {
+        store.answers(200, ONE);
+
+        assertThat(ashlar("", "--allow-empty").out()).isEqualTo("imported 0 keys\n");
+        assertThat(ashlar("{\"kvs\":[{\"key\":\"YQ==\"}]}", "--allow-empty").out())
+                .isEqualTo("imported 1 key\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "A=1\nB=2\n",
+                "db:\n  url: postgres://db\n",
+                "key,value\na,1\n",
+                "[db]\nurl = x\n",
+                "{\n  \"db\": {\"url\": \"x\"}\n}\n",
+                "{\"header\": \"Shop\", \"footer\": \"\"}",
+                "[\"a\", \"b\"]",
+                "PK\3\4\0\0"
+            })
+    void anUnknownFormatGetsOneMessage(String input) {
+        Ran ran = ashlar(input, "--skip");
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err())
+                .hasLineCount(1)
+                .contains("format is not known", "folder", ".env", ".properties", "etcdctl", "consul");
+    }
+
+    @Test
+    void aSnapshotOfEtcdIsRecognized(@TempDir Path directory) throws IOException {
+        byte[] snapshot = Arrays.copyOf(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02"), 4096);
+
+        assertThat(ashlar(snapshot).err()).hasLineCount(1).contains("snapshot of etcd", "make-mirror");
+
+        Path file = Files.write(directory.resolve("snapshot.db"), snapshot);
+        Ran restore = Ran.ashlar("restore", file.toString(), "-e", store.url());
+        assertThat(restore.exit()).isEqualTo(3);
+        assertThat(restore.err()).contains("snapshot of etcd", "etcdutl snapshot restore", "make-mirror");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\n  \"count\": 1,\n  \"kvs\": [\n    {\"key\": \"YQ==\", \"value\": \"MQ==\"}\n  ]\n}\n",
+                "{\n  \"key\": \"a\",\n  \"text\": \"1\"\n}\n",
+                "[{\"LockIndex\":0,\"Key\":\"a\",\"Flags\":0,\"Value\":\"MQ==\",\"ModifyIndex\":7}]"
+            })
+    void indentedExportsAndConsulsHttpResponseAreImported(String input) {
+        store.answers(200, ONE);
+
+        assertThat(ashlar(input, "--prefix", "p/").out()).isEqualTo("imported 1 key\n");
+        assertThat(store.asked.getFirst().body()).contains("\"key\":\"p/a\"", "\"value\":\"MQ==\"");
+    }
+
+    @Test
+    void namespacesOfConsulAreReported() {
+        assertThat(ashlar("[{\"key\":\"a\",\"flags\":0,\"value\":\"\",\"namespace\":\"shop\"}]", "--check")
+                        .err())
+                .contains("1 key in a namespace of Consul");
     }
 
     @Test

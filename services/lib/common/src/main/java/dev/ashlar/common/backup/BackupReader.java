@@ -44,7 +44,10 @@ public final class BackupReader {
         this.in = new DigestInputStream(in, Sha256.digest());
         byte[] magic = this.in.readNBytes(BackupWriter.MAGIC.length);
         if (!Arrays.equals(magic, BackupWriter.MAGIC)) {
-            throw new BackupException("this is not a backup");
+            byte[] start = Arrays.copyOf(magic, EtcdSnapshot.START_BYTES);
+            int read = magic.length + in.readNBytes(start, magic.length, start.length - magic.length);
+            boolean isOfEtcd = EtcdSnapshot.begins(Arrays.copyOf(start, read));
+            throw new BackupException(isOfEtcd ? EtcdSnapshot.ADVICE : "this is not a backup");
         }
         int version = this.in.read() << 8 | this.in.read();
         if (version < 1) {

@@ -1,17 +1,16 @@
 package dev.ashlar.cli.bulk;
 
-import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Cuts a stream into documents of JSON without reading it as a whole: lines, the items of a list, or the {@code kvs} of
+ * Splits a stream into JSON documents without reading it as a whole: lines, the items of a list, or the {@code kvs} of
  * {@code etcdctl get -w json}. One thread; memory: one document.
  */
 final class Documents {
-    /** What the stream is. */
+    /** The shape of the stream. */
     enum Form {
         LINES,
         LIST,
@@ -19,21 +18,30 @@ final class Documents {
     }
 
     private static final int DOCUMENT_BYTES_MAX = 16 << 20;
-    private static final int PEEK_BYTES = 256;
+    private static final int PEEK_BYTES = 4096;
 
     private final InputStream in;
     private final Form form;
+    /** Number of the last document, or of its first line. */
     private long number;
-    private boolean ended;
 
-    Documents(InputStream from) throws IOException {
-        this.in = new BufferedInputStream(from, 1 << 16);
-        refuseOtherEncodings();
+    private long linesRead;
+    private boolean ended;
+    /** The field {@code count} of etcd's response. */
+    private String count = "0";
+    /** Whether the top level has fields that etcd's response does not have. */
+    private boolean hasForeignFields;
+
+    /** @param in supports {@code mark} */
+    Documents(InputStream in) throws IOException {
+        this.in = in;
+        skipByteOrderMark();
         this.form = detect();
-        if (form == Form.LIST) {
-            expect('[');
-        } else if (form == Form.ETCD) {
-            ended = !findKvs();
+        if (form != Form.LINES) {
+            expect(form == Form.LIST ? '[' : '{');
+        }
+        if (form == Form.ETCD && !etcdFields()) {
+            end();
         }
     }
 
@@ -41,88 +49,134 @@ final class Documents {
         return form;
     }
 
-    private Form detect() throws IOException {
+    private byte[] peek() throws IOException {
         in.mark(PEEK_BYTES);
-        String start = new String(in.readNBytes(PEEK_BYTES), StandardCharsets.ISO_8859_1).strip();
+        byte[] start = in.readNBytes(PEEK_BYTES);
         in.reset();
-        if (start.startsWith("ASHLARBK")) {
-            throw new IOException("this is a backup, which `ashlar restore` puts into an empty cluster");
-        }
-        if (start.startsWith("[")) {
-            return Form.LIST;
-        }
-        return start.matches("(?s)\\{\\s*\"(header|kvs)\"\\s*:.*") ? Form.ETCD : Form.LINES;
+        return start;
     }
 
-    /** Where the last document stands. */
-    String place() {
-        return (form == Form.LINES ? "line " : "item ") + number;
-    }
-
-    /** The next document, null at the end; an {@link IOException} when the stream ends inside of one. */
-    byte[] next() throws IOException {
-        if (form == Form.LINES) {
-            return line();
-        }
-        if (ended) {
-            return null;
-        }
-        number++;
-        int first = solid();
-        if (first == ',' && number > 1) {
-            first = solid();
-        } else if (first != ']' && number > 1) {
-            throw new IOException("the list does not go on as one after item " + (number - 1));
-        }
-        if (first == ']') {
-            ended = true;
-            return null;
-        }
-        return value(first);
-    }
-
-    private void refuseOtherEncodings() throws IOException {
-        in.mark(4);
-        byte[] first = in.readNBytes(4);
-        in.reset();
-        boolean marked = first.length >= 2 && (first[0] & first[1] & 0xff) == 0xfe && (first[0] ^ first[1]) != 0;
-        boolean wide = false;
-        for (byte b : first) {
-            wide |= b == 0;
-        }
-        if (marked || wide) {
+    private void skipByteOrderMark() throws IOException {
+        byte[] bytes = peek();
+        String start = new String(bytes, StandardCharsets.ISO_8859_1);
+        if (TextFile.hasUtf16Mark(bytes) || start.matches("(?s)(\0[\\[{]|[\\[{]\0).*")) {
             throw new IOException("it is UTF-16, as PowerShell's > writes it. Make it UTF-8: iconv -f UTF-16 -t UTF-8");
         }
-        if (first.length >= 3 && (first[0] & 0xff) == 0xef && (first[1] & 0xff) == 0xbb && (first[2] & 0xff) == 0xbf) {
+        if (start.indexOf('\0') >= 0) {
+            throw ImportSource.unknownFormat();
+        }
+        if (start.startsWith("\u00ef\u00bb\u00bf")) {
             in.skipNBytes(3);
         }
     }
 
-    private byte[] line() throws IOException {
-        while (true) {
-            ByteArrayOutputStream line = new ByteArrayOutputStream();
-            int b = in.read();
-            if (b < 0) {
-                return null;
+    private Form detect() throws IOException {
+        String start = new String(peek(), StandardCharsets.ISO_8859_1).strip();
+        if (start.matches("(?s)\\[\\s*([{\\]].*)?")) {
+            return Form.LIST;
+        }
+        return start.matches("(?s)\\{\\s*\"(header|kvs|count|more)\"\\s*:.*") ? Form.ETCD : Form.LINES;
+    }
+
+    /** The position of the last document, for messages. */
+    String place() {
+        return (form == Form.LINES ? "line " : "item ") + number;
+    }
+
+    /** Whether the last document was a line at the end of the stream, without a line break. */
+    boolean endedWithinLine() {
+        return form == Form.LINES && ended;
+    }
+
+    /** The next document, null at the end; an {@link IOException} when the stream is incomplete. */
+    byte[] next() throws IOException {
+        if (ended) {
+            return null;
+        }
+        if (form == Form.LINES) {
+            return line();
+        }
+        int first = nonBlank();
+        if (first == ']') {
+            if (form == Form.ETCD && etcdFields()) {
+                throw ImportSource.unknownFormat();
             }
-            number++;
-            for (; b >= 0 && b != '\n'; b = in.read()) {
-                add(line, b);
+            end();
+            return null;
+        }
+        if (number > 0) {
+            if (first != ',') {
+                throw new IOException("a comma is missing after item " + number);
             }
-            if (!line.toString(StandardCharsets.ISO_8859_1).isBlank()) {
-                return line.toByteArray();
+            first = nonBlank();
+        }
+        number++;
+        return value(first);
+    }
+
+    private void end() throws IOException {
+        ended = true;
+        for (int b = in.read(); b >= 0; b = in.read()) {
+            if (!isBlank(b)) {
+                throw new IOException("more text follows the end of the export; import one export at a time");
             }
+        }
+        if (number == 0 && hasForeignFields) {
+            throw ImportSource.unknownFormat();
+        }
+        if (number == 0 && !count.equals("0")) {
+            throw new IOException("it has a count of keys, but no keys; export again without --count-only");
         }
     }
 
-    /** One value that begins with this byte, to its end. */
+    /** The next line that is not blank, or the whole object when it is indented over several lines. */
+    private byte[] line() throws IOException {
+        while (!ended) {
+            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            number = ++linesRead;
+            int b = in.read();
+            for (; b >= 0 && b != '\n' && b != '\r'; b = in.read()) {
+                add(line, b);
+            }
+            in.mark(1);
+            if (b == '\r' && in.read() != '\n') {
+                in.reset();
+            }
+            ended = b < 0;
+            String text = line.toString(StandardCharsets.ISO_8859_1).strip();
+            if (text.equals("{")) {
+                byte[] object = value('{');
+                for (byte one : object) {
+                    linesRead += one == '\n' ? 1 : 0;
+                }
+                return object;
+            }
+            if (!text.isEmpty()) {
+                return line.toByteArray();
+            }
+        }
+        return null;
+    }
+
+    /** One JSON value that begins with this byte. */
     private byte[] value(int first) throws IOException {
         ByteArrayOutputStream value = new ByteArrayOutputStream();
+        if (first != '{' && first != '[' && first != '"') {
+            for (int b = first; b >= 0 && b != ',' && b != '}' && b != ']' && !isBlank(b); b = in.read()) {
+                add(value, b);
+                in.mark(1);
+            }
+            if (value.size() == 0) {
+                throw new IOException("it is not valid JSON at " + place());
+            }
+            in.reset();
+            return value.toByteArray();
+        }
         int depth = 0;
         boolean text = false;
         for (int b = first; ; b = in.read()) {
             if (b < 0) {
-                throw new IOException("it ends within item " + number + ": the export was cut short");
+                throw cutShort();
             }
             add(value, b);
             if (text) {
@@ -143,52 +197,55 @@ final class Documents {
         }
     }
 
-    /** Goes to the first item of the list {@code kvs}; false when there is none, as of an empty etcd. */
-    private boolean findKvs() throws IOException {
-        expect('{');
-        while (true) {
-            int first = solid();
-            if (first == '}') {
-                return false;
-            }
-            String name = new String(value(first == ',' ? solid() : first), StandardCharsets.UTF_8);
+    /** Reads fields of etcd's response. Returns true at the start of the list {@code kvs}, false at the end. */
+    private boolean etcdFields() throws IOException {
+        for (int first = nonBlank(); first != '}'; first = nonBlank()) {
+            String name = new String(value(first == ',' ? nonBlank() : first), StandardCharsets.UTF_8);
             expect(':');
-            int begin = solid();
+            int begin = nonBlank();
             if (name.equals("\"kvs\"") && begin == '[') {
                 return true;
             }
-            skip(begin);
+            String value = new String(value(begin), StandardCharsets.UTF_8).replace("\"", "");
+            switch (name) {
+                case "\"header\"", "\"kvs\"" -> {}
+                case "\"count\"" -> count = value;
+                case "\"more\"" -> {
+                    if (value.equals("true")) {
+                        throw new IOException("the export was cut short: etcd has more keys (\"more\":true)."
+                                + " Export again without --limit");
+                    }
+                }
+                default -> hasForeignFields = true;
+            }
         }
-    }
-
-    private void skip(int first) throws IOException {
-        if (first == '{' || first == '[' || first == '"') {
-            var unused = value(first);
-            return;
-        }
-        in.mark(1);
-        for (int b = in.read(); b >= 0 && b != ',' && b != '}'; b = in.read()) {
-            in.mark(1);
-        }
-        in.reset();
+        return false;
     }
 
     private void expect(char wanted) throws IOException {
-        int b = solid();
-        if (b != wanted) {
-            throw new IOException("'" + wanted + "' is missing");
+        if (nonBlank() != wanted) {
+            throw new IOException("it is not valid JSON: '" + wanted + "' is missing");
         }
     }
 
-    private int solid() throws IOException {
+    private int nonBlank() throws IOException {
         int b = in.read();
-        while (b == ' ' || b == '\n' || b == '\r' || b == '\t') {
+        while (isBlank(b)) {
             b = in.read();
         }
         if (b < 0) {
-            throw new IOException("it ends after item " + Math.max(0, number - 1) + ": the export was cut short");
+            throw cutShort();
         }
         return b;
+    }
+
+    private static boolean isBlank(int b) {
+        return b == ' ' || b == '\n' || b == '\r' || b == '\t';
+    }
+
+    private IOException cutShort() {
+        return new IOException(
+                "it ends " + (number == 0 ? "before the first item" : "at " + place()) + ": the export was cut short");
     }
 
     private void add(ByteArrayOutputStream to, int b) throws IOException {

@@ -10,17 +10,21 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
 
 /** {@code ashlar export}: keys as lines of JSON that a person can read and change. */
 public final class ExportCommand implements Command {
+    private boolean started;
+
     @Override
     public Syntax syntax() {
         return new Syntax("export", "Write keys as readable text, one line of JSON each.")
                 .description(
-                        "Values that are text are written as text, others in base64. Of a time to live it has what was"
-                                + " left, which begins again with an import. `ashlar backup` can tell a file that was cut.")
+                        "Text values are written as text, others in base64. A key with a TTL has its remaining time,"
+                                + " which starts again at the import. Leases of etcd's API are not exported. For a copy"
+                                + " with a checksum, use `ashlar backup`.")
                 .optional("PREFIX", "Only keys that start with it.")
                 .examples(
                         "  ashlar export app/ > app.jsonl",
@@ -31,6 +35,23 @@ public final class ExportCommand implements Command {
     public int run(Session root, Given given) throws InterruptedException {
         String prefix = given.text("PREFIX");
         KeyPages pages = new KeyPages(root.stores(), prefix == null ? Map.of() : Map.of("prefix", prefix), null);
+        PrintStream out = root.terminal().out();
+        long count;
+        try {
+            count = export(pages, root);
+        } catch (AshlarException failed) {
+            // Lines have no end marker, so without this one an import could take the first pages for the whole.
+            if (started) {
+                out.println(JsonValue.line(Map.of("export_failed", failed.code())));
+            }
+            throw failed;
+        }
+        out.flush();
+        root.terminal().err().println("exported " + count + (count == 1 ? " key" : " keys"));
+        return ExitCode.OK.number();
+    }
+
+    private long export(KeyPages pages, Session root) throws InterruptedException {
         PrintStream out = root.terminal().out();
         long count = 0;
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
@@ -54,10 +75,9 @@ public final class ExportCommand implements Command {
                                 : null)));
                 count++;
             }
+            started = true;
             root.terminal().endUnread();
         }
-        out.flush();
-        root.terminal().err().println("exported " + count + (count == 1 ? " key" : " keys"));
-        return ExitCode.OK.number();
+        return count;
     }
 }

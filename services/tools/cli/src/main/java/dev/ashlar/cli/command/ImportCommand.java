@@ -1,13 +1,10 @@
 package dev.ashlar.cli.command;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,8 +15,10 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.bulk.BatchSender;
 import dev.ashlar.cli.bulk.BulkItem;
-import dev.ashlar.cli.bulk.ImportReader;
-import dev.ashlar.cli.bulk.ImportReader.WrongItem;
+import dev.ashlar.cli.bulk.ImportSource;
+import dev.ashlar.cli.bulk.Items;
+import dev.ashlar.cli.command.Comparison.Change;
+import dev.ashlar.cli.command.Comparison.Value;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
@@ -28,34 +27,52 @@ import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
 
-/** {@code ashlar import}: the whole file is checked, then written. */
+/** {@code ashlar import}: validates the whole input, writes it, and then prunes. */
 public final class ImportCommand implements Command {
-    private static final int TOLD_MAX = 20;
+    private final Comparison comparison = new Comparison();
+    /** Keys that {@code --prune} does not write again, so that their watchers see no change. */
+    private final Set<String> unchanged = new HashSet<>();
+    /** Keys that {@code --prune} deletes. */
+    private final Set<String> obsolete = new LinkedHashSet<>();
 
     private Session root;
-    private boolean absent;
-    private long written;
-    /** Keys that were there already. */
-    private long there;
+    private String prefix;
+    private boolean prune;
+    private boolean dryRun;
+    private boolean ifAbsent;
+    private boolean skip;
+    /** Number of keys of the input that have the prefix even without {@code --prefix}. */
+    private long prefixedTwice;
 
-    private String last = "";
+    private long plannedWrites;
+    /** Null until writing begins. */
+    private ImportWriter writer;
 
     @Override
     public Syntax syntax() {
-        return new Syntax("import", "Write the keys of a file: of ashlar export, etcd or Consul.")
+        return ImportSource.withOptions(
+                        new Syntax("import", "Write keys from a folder, a .env or .properties file, or an export."))
                 .description(
-                        "First the whole file is checked; when a line of it cannot be taken, nothing is written. What"
-                                + " is there is replaced. An import that ends half way says how far it got, and can be run"
-                                + " again.")
+                        "The whole input is validated first; if any of it is invalid, nothing is written. Existing keys"
+                                + " are replaced. An import is not atomic: if it fails midway, it says how far it got,"
+                                + " and can be run again.")
                 .argument(
                         "FILE",
-                        "Lines such as {\"key\":\"app/a\",\"text\":\"hello\"}, or what `ashlar export`, `etcdctl get -w json` and"
-                                + " `consul kv export` write; - is standard input.")
-                .flag("--if-absent", "Only create; keys that are there are named and stay as they are.")
-                .flag("--skip", "Leave out what cannot be taken, and name it.")
-                .flag("--check", "Only check the file; nothing is sent.")
+                        "A folder (one key for each file), a .env or .properties file, lines such as"
+                                + " {\"key\":\"app/a\",\"text\":\"hello\"}, or the output of `ashlar export`, `etcdctl get"
+                                + " -w json` or `consul kv export`; - is standard input.")
+                .flag(
+                        "--prune",
+                        "Also delete the keys below --prefix that the input does not have. Keys that are unchanged are"
+                                + " not written.")
+                .flag("--dry-run", "List the keys that would be created, replaced and deleted; change nothing.")
+                .flag("--if-absent", "Only create keys. Existing keys are listed and kept, and the exit code is 3.")
+                .flag("--skip", "Report invalid items and import the others.")
+                .flag("--check", "Only validate the input; needs no cluster.")
                 .examples(
                         "  ashlar import app.jsonl",
+                        "  ashlar import .env --prefix shop/env/",
+                        "  ashlar import config --prefix app/ --prune     make app/ equal to the folder config",
                         "  etcdctl get --prefix '' -w json | ashlar import -",
                         "  consul kv export | ashlar import - --if-absent");
     }
@@ -63,163 +80,144 @@ public final class ImportCommand implements Command {
     @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
-        absent = given.has("--if-absent");
-        String source = given.text("FILE");
-        try {
-            if (!source.equals("-")) {
-                return run(given, Path.of(source));
+        prefix = given.text("--prefix", "");
+        prune = given.has("--prune");
+        dryRun = given.has("--dry-run");
+        ifAbsent = given.has("--if-absent");
+        skip = given.has("--skip");
+        if (prune) {
+            checkPruneOptions();
+        }
+        try (ImportSource source = ImportSource.open(given, root.terminal().in())) {
+            validate(source, given.has("--allow-empty"));
+            if (given.has("--check")) {
+                warn(ImportSource.name(given) + " can be imported; nothing was written");
+                return ExitCode.OK.number();
             }
-            Path kept = Files.createTempFile("ashlar-import-", ".json");
-            try {
-                Files.copy(root.terminal().in(), kept, StandardCopyOption.REPLACE_EXISTING);
-                return run(given, kept);
-            } finally {
-                Files.delete(kept);
+            if (prune || dryRun) {
+                comparison.run(root.stores(), prune ? prefix : null, this::plan);
             }
+            return dryRun ? printPlan() : write(source);
         } catch (IOException failed) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    (source.equals("-") ? "standard input" : source) + " cannot be imported: " + FileTrouble.of(failed)
-                            + ". " + howFar());
+                    ImportSource.name(given) + " cannot be imported: " + FileTrouble.of(failed) + ". "
+                            + (writer == null ? "Nothing was written." : writer.progress()));
         } catch (AshlarException broken) {
-            root.terminal()
-                    .err()
-                    .println("ashlar: " + keysWritten() + " for certain"
-                            + (written == 0 ? "" : ", to " + last)
-                            + "; of the next ones some may be. Run it again to write all.");
+            warn(writer == null ? "nothing was written" : writer.interrupted());
             throw broken;
         }
     }
 
-    private int run(Given given, Path file) throws IOException, InterruptedException {
-        check(file, given.has("--skip"));
-        if (given.has("--check")) {
-            root.terminal().err().println("ashlar: " + file.getFileName() + " can be imported; nothing was written");
-            return ExitCode.OK.number();
+    private void checkPruneOptions() {
+        // Without a separator, pruning "app" would also delete the keys of "apple/".
+        if (prefix.isEmpty() || Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--prune needs a --prefix that ends with a separator, such as app/; nothing was changed");
         }
-        BatchSender sender = new BatchSender(root.stores(), root.timeoutMs());
-        List<BulkItem> batch = new ArrayList<>();
-        Set<String> keys = new HashSet<>();
-        long bytes = 0;
-        boolean refused = false;
-        try (InputStream in = Files.newInputStream(file)) {
-            ImportReader reader = new ImportReader(in);
-            for (BulkItem item = next(reader); item != null; item = next(reader)) {
-                if (absent) {
-                    item.fields().put("absent", true);
-                }
-                long more = item.key().length() + length(item);
-                if (batch.size() == BatchSender.ITEMS_MAX
-                        || bytes + more > BatchSender.BYTES_MAX
-                        || keys.contains(item.key())) {
-                    refused |= send(sender, batch);
-                    keys.clear();
-                    bytes = 0;
-                }
-                batch.add(item);
-                keys.add(item.key());
-                bytes += more;
-            }
+        if (skip || ifAbsent) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--prune makes the prefix equal to the input, so it excludes --skip and --if-absent; nothing was"
+                            + " changed");
         }
-        refused |= send(sender, batch);
-        if (there > TOLD_MAX) {
-            root.terminal().err().println("ashlar: " + Counted.of(there, "key") + " were there already");
-        }
-        root.terminal()
-                .out()
-                .println(
-                        root.output() == OutputFormat.json
-                                ? JsonValue.line(Map.of("imported", written))
-                                : "imported " + Counted.of(written, "key"));
-        return (refused ? ExitCode.REFUSED : ExitCode.OK).number();
     }
 
-    /** Reads the whole file once, before anything is sent. */
-    private void check(Path file, boolean skips) throws IOException {
-        long wrong = 0;
-        long right = 0;
-        try (InputStream in = Files.newInputStream(file)) {
-            ImportReader reader = new ImportReader(in);
-            while (true) {
-                try {
-                    if (reader.next() == null) {
-                        break;
-                    }
-                    right++;
-                } catch (WrongItem item) {
-                    if (++wrong <= TOLD_MAX) {
-                        root.terminal().err().println("ashlar: " + item.getMessage());
-                    }
-                }
+    /** Reads the whole input once, before anything is sent. */
+    private void validate(ImportSource source, boolean allowsEmpty) throws IOException, InterruptedException {
+        Items items = source.read(item -> {
+            if (prune || dryRun) {
+                comparison.add(item);
+                prefixedTwice += item.key().startsWith(prefix, prefix.length()) ? 1 : 0;
             }
-            tell(reader.leased(), "under a lease of etcd left out: who wrote them writes them again, with --ttl");
-            tell(reader.flagged(), "with flags of Consul, which are not kept");
-        }
-        if (wrong > 0 && !skips) {
+        });
+        items.errors().forEach(this::warn);
+        items.notes().forEach(this::warn);
+        if (items.invalid() > 0 && (!skip || items.valid() == 0)) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    wrong + " of " + (wrong + right)
-                            + " cannot be taken, nothing was written. Mend them, or leave them out with --skip.");
+                    "invalid items: " + items.invalid() + " of " + (items.invalid() + items.valid())
+                            + "; nothing was written. Fix them"
+                            + (prune || items.valid() == 0 ? "." : ", or leave them out with --skip."));
+        }
+        if (prune && items.valid() == 0 && !allowsEmpty) {
+            throw new IOException("it has no keys, so --prune would delete everything below "
+                    + ValuePreview.printable(prefix) + "; if that is intended, add --allow-empty");
+        }
+        if (prune && source.isExport() && items.valid() > 0 && prefixedTwice == items.valid()) {
+            throw new IOException("its keys already begin with " + ValuePreview.printable(prefix)
+                    + ", so --prefix would double that and --prune would delete the originals");
         }
     }
 
-    private void tell(long count, String what) {
-        if (count > 0) {
-            root.terminal().err().println("ashlar: " + Counted.of(count, "key") + " " + what);
+    private void plan(Change change, String key, Value cluster, Value input) {
+        boolean same = change == Change.SAME && !cluster.expires() && !input.expires();
+        if (same || (ifAbsent && cluster != null)) {
+            unchanged.add(key);
+            return;
+        }
+        if (change == Change.ONLY_IN_CLUSTER) {
+            obsolete.add(key);
+        } else {
+            plannedWrites++;
+        }
+        if (dryRun) {
+            // No values: a dry run often goes to the log of a CI job.
+            Change shown = input == null ? Change.DELETE : cluster == null ? Change.CREATE : Change.REPLACE;
+            String word = shown.name().toLowerCase(Locale.ROOT);
+            print(JsonValue.object("key", key, "change", word), word + " " + ValuePreview.printable(key));
         }
     }
 
-    private static BulkItem next(ImportReader reader) throws IOException {
-        while (true) {
-            try {
-                return reader.next();
-            } catch (WrongItem told) {
-                // It was named by the check.
+    private int printPlan() {
+        warn("dry run: " + Counted.of(plannedWrites + obsolete.size(), "key") + " would change, " + unchanged.size()
+                + " would not; nothing was written");
+        return ExitCode.OK.number();
+    }
+
+    private int write(ImportSource source) throws IOException, InterruptedException {
+        writer = new ImportWriter(
+                new BatchSender(root.stores(), root.timeoutMs()),
+                ifAbsent,
+                root.terminal().err());
+        Items items = source.read(item -> {
+            obsolete.remove(item.key());
+            if (!unchanged.contains(item.key())) {
+                writer.add(item);
             }
+        });
+        writer.flush();
+        if (items.invalid() > 0 && !skip) {
+            throw new IOException(
+                    "it has changed during the import: " + items.errors().getFirst());
         }
+        long imported = writer.written();
+        long number = 0;
+        for (String key : obsolete) {
+            writer.add(new BulkItem(
+                    "deletion " + ++number, key, new LinkedHashMap<>(JsonValue.object("op", "delete", "key", key))));
+        }
+        writer.flush();
+        String summary = "imported " + Counted.of(imported, "key");
+        if (prune) {
+            print(
+                    JsonValue.object("imported", imported, "deleted", obsolete.size(), "unchanged", unchanged.size()),
+                    summary + ", deleted " + obsolete.size() + ", unchanged " + unchanged.size());
+        } else {
+            print(Map.of("imported", imported), summary);
+        }
+        if (writer.existing() > 0) {
+            warn("kept " + Counted.of(writer.existing(), "existing key"));
+        }
+        return (writer.existing() > 0 ? ExitCode.REFUSED : ExitCode.OK).number();
     }
 
-    /** Whether some were not written. What other reason than a key that is there ends the import. */
-    private boolean send(BatchSender sender, List<BulkItem> batch) throws InterruptedException {
-        if (batch.isEmpty()) {
-            return false;
-        }
-        List<BatchSender.Refused> refused = sender.send(batch);
-        boolean goesOn = true;
-        for (BatchSender.Refused one : refused) {
-            boolean exists =
-                    absent && (one.code().equals("exists") || one.code().equals("revision_mismatch"));
-            goesOn &= exists;
-            if (exists && ++there > TOLD_MAX) {
-                continue;
-            }
-            root.terminal()
-                    .err()
-                    .println("ashlar: " + one.item().place() + ", key "
-                            + ValuePreview.printable(one.item().key()) + ": "
-                            + (exists ? "is there already" : one.code() + ": " + one.detail()));
-        }
-        written += batch.size() - refused.size();
-        last = batch.getLast().place();
-        batch.clear();
-        if (!goesOn) {
-            throw new CliException(ExitCode.REFUSED, howFar());
-        }
-        return !refused.isEmpty();
+    private void print(Map<String, Object> json, String text) {
+        root.terminal().out().println(root.output() == OutputFormat.json ? JsonValue.line(json) : text);
     }
 
-    private String howFar() {
-        return written == 0
-                ? "Nothing was written."
-                : keysWritten() + ", to " + last + ", without those named above. Run it again to write the rest.";
-    }
-
-    private String keysWritten() {
-        return Counted.of(written, "key") + (written == 1 ? " was" : " were") + " written";
-    }
-
-    private static long length(BulkItem item) {
-        Object value = item.fields().get("value");
-        return value == null ? 0 : value.toString().length();
+    private void warn(String text) {
+        root.terminal().err().println("ashlar: " + text);
     }
 }

@@ -1,0 +1,178 @@
+package dev.ashlar.cli.bulk;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.syntax.Given;
+import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.backup.EtcdSnapshot;
+
+/** The input of {@code ashlar import} and {@code ashlar diff}: a folder, a file or a pipe. It can be read repeatedly. */
+public final class ImportSource implements AutoCloseable {
+    /** Receives the valid items, in the order of the input. */
+    public interface Sink {
+        void accept(BulkItem item) throws InterruptedException;
+    }
+
+    private enum Format {
+        FOLDER,
+        JSON,
+        ENV,
+        PROPERTIES
+    }
+
+    private static final int PEEK_BYTES = 32;
+
+    private final Path path;
+    private final boolean temporary;
+    private final Format format;
+    private final String prefix;
+    private final boolean allowsEmpty;
+
+    private ImportSource(Path path, boolean temporary, Format format, Given given) {
+        this.path = path;
+        this.temporary = temporary;
+        this.format = format;
+        this.prefix = given.text("--prefix", "");
+        this.allowsEmpty = given.has("--allow-empty");
+    }
+
+    /** Adds the options that {@link #open} reads. The command declares the argument {@code FILE}. */
+    public static Syntax withOptions(Syntax syntax) {
+        return syntax.option("--prefix", "PREFIX", "Put this text in front of every key of the input, such as app/.")
+                .option(
+                        "--format",
+                        "json|env|properties",
+                        "Format of the file. Default: env for .env, .env.* and *.env, properties for *.properties,"
+                                + " otherwise json.")
+                .flag("--allow-empty", "Accept empty input, and an export in which no key has a value.");
+    }
+
+    /** The name of the input, for messages. */
+    public static String name(Given given) {
+        return given.text("FILE").equals("-") ? "standard input" : given.text("FILE");
+    }
+
+    public static ImportSource open(Given given, InputStream standardInput) throws IOException {
+        String name = given.text("FILE");
+        if (name.isEmpty()) {
+            // Path.of("") is the current folder, and an unset shell variable must not import that.
+            throw new CliException(ExitCode.USAGE, "FILE is empty; name a file or a folder, or - for standard input");
+        }
+        Path path = Path.of(name);
+        if (name.equals("-")) {
+            return buffered(standardInput, format(given, ""), given);
+        }
+        if (Files.isDirectory(path)) {
+            if (given.has("--format")) {
+                throw new CliException(
+                        ExitCode.USAGE, "--format is for a file; in a folder, each file is the value of one key");
+            }
+            return new ImportSource(path, false, Format.FOLDER, given);
+        }
+        Format format = format(given, path.getFileName().toString().toLowerCase(Locale.ROOT));
+        if (Files.isRegularFile(path)) {
+            return new ImportSource(path, false, format, given);
+        }
+        try (InputStream pipe = Files.newInputStream(path)) {
+            return buffered(pipe, format, given);
+        }
+    }
+
+    /** A pipe can be read only once, so it is copied into a file that only this user can read. */
+    private static ImportSource buffered(InputStream pipe, Format format, Given given) throws IOException {
+        Path copy = Files.createTempFile("ashlar-import-", "");
+        try (OutputStream out = Files.newOutputStream(copy)) {
+            pipe.transferTo(out);
+        } catch (IOException failed) {
+            Files.delete(copy);
+            throw failed;
+        }
+        return new ImportSource(copy, true, format, given);
+    }
+
+    private static Format format(Given given, String fileName) {
+        return switch (given.text("--format", formatOf(fileName))) {
+            case "json" -> Format.JSON;
+            case "env" -> Format.ENV;
+            case "properties" -> Format.PROPERTIES;
+            default ->
+                throw new CliException(
+                        ExitCode.USAGE, "--format takes json, env or properties, not '" + given.text("--format") + "'");
+        };
+    }
+
+    private static String formatOf(String fileName) {
+        if (fileName.endsWith(".properties")) {
+            return "properties";
+        }
+        boolean json = fileName.endsWith(".json") || fileName.endsWith(".jsonl");
+        return !json && (fileName.endsWith(".env") || fileName.startsWith(".env.")) ? "env" : "json";
+    }
+
+    static IOException unknownFormat() {
+        return new IOException("its format is not known. Accepted are a folder of files, .env and .properties files"
+                + " (under another name or from a pipe: --format env or --format properties), lines such as"
+                + " {\"key\":\"a\",\"text\":\"b\"}, and the output of `ashlar export`, `etcdctl get -w json` and"
+                + " `consul kv export`. To store a whole file as one value, use `ashlar put KEY @FILE`");
+    }
+
+    /** Whether this is an export, whose keys are complete without {@code --prefix}. */
+    public boolean isExport() {
+        return format == Format.JSON;
+    }
+
+    /**
+     * Reads the whole input. An invalid item is counted in the result, and reading continues after it.
+     *
+     * @throws IOException when the input as a whole is unusable: unreadable, of unknown format, empty or incomplete
+     */
+    public Items read(Sink sink) throws IOException, InterruptedException {
+        Items items = new Items(prefix, sink);
+        boolean complete = false;
+        if (format == Format.FOLDER) {
+            Folder.read(path, items);
+        } else {
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
+                refuseBackups(in);
+                switch (format) {
+                    case ENV -> DotEnv.read(TextFile.read(in, false, items), items);
+                    case PROPERTIES -> JavaProperties.read(TextFile.read(in, true, items), items);
+                    default -> complete = JsonExport.read(in, items, allowsEmpty);
+                }
+            }
+        }
+        if (items.valid() + items.invalid() == 0 && !complete && !allowsEmpty) {
+            throw new IOException("it has no keys. If another command produced it, check that the command succeeded;"
+                    + " if it is meant to be empty, add --allow-empty");
+        }
+        return items;
+    }
+
+    private static void refuseBackups(InputStream in) throws IOException {
+        in.mark(PEEK_BYTES);
+        byte[] start = in.readNBytes(PEEK_BYTES);
+        in.reset();
+        if (new String(start, StandardCharsets.ISO_8859_1).startsWith("ASHLARBK")) {
+            throw new IOException("this is a backup, which `ashlar restore` puts into an empty cluster");
+        }
+        if (EtcdSnapshot.begins(start)) {
+            throw new IOException(EtcdSnapshot.ADVICE);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (temporary) {
+            Files.delete(path);
+        }
+    }
+}

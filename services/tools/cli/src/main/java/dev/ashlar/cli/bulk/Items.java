@@ -1,0 +1,112 @@
+package dev.ashlar.cli.bulk;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.ashlar.cli.output.Counted;
+import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.common.Limits;
+
+/**
+ * The items of one pass over an {@link ImportSource}. Every format reports here, so all get the same prefix and the
+ * same checks. Valid items go to the sink and are not kept.
+ */
+public final class Items {
+    private static final int ERRORS_MAX = 20;
+
+    private final String prefix;
+    private final ImportSource.Sink sink;
+    private final List<String> errors = new ArrayList<>();
+    private final Map<String, Long> keyNotes = new LinkedHashMap<>();
+    private final List<String> fileNotes = new ArrayList<>();
+    private long valid;
+    private long invalid;
+
+    Items(String prefix, ImportSource.Sink sink) {
+        this.prefix = prefix;
+        this.sink = sink;
+    }
+
+    public long valid() {
+        return valid;
+    }
+
+    public long invalid() {
+        return invalid;
+    }
+
+    /** What is wrong with the first invalid items. */
+    public List<String> errors() {
+        return errors;
+    }
+
+    /** What was left out or not kept. */
+    public List<String> notes() {
+        List<String> notes = new ArrayList<>(fileNotes);
+        keyNotes.forEach((what, count) -> notes.add(Counted.of(count, "key") + " " + what));
+        return notes;
+    }
+
+    void put(String place, String key, String text) throws InterruptedException {
+        put(place, key, text, Map.of());
+    }
+
+    void put(String place, String key, String text, Map<String, Object> fields) throws InterruptedException {
+        if (StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            put(place, key, text.getBytes(StandardCharsets.UTF_8), fields);
+        } else {
+            reject(place, key, "the text has an unpaired surrogate");
+        }
+    }
+
+    /** @param fields more fields for {@code POST /v1/batch}; an {@code op} among them replaces {@code put} */
+    void put(String place, String key, byte[] value, Map<String, Object> fields) throws InterruptedException {
+        String whole = prefix + key;
+        int bytes = whole.getBytes(StandardCharsets.UTF_8).length;
+        if (key.isEmpty()) {
+            reject(place, key, "the key is empty");
+        } else if (bytes > Limits.KEY_BYTES_MAX) {
+            reject(place, key, "a key has 1 to " + Limits.KEY_BYTES_MAX + " bytes, this one " + bytes);
+        } else if (!StandardCharsets.UTF_8.newEncoder().canEncode(whole)) {
+            reject(place, key, "the key has an unpaired surrogate");
+        } else if (value.length > Limits.VALUE_BYTES_MAX) {
+            rejectSize(place, key, value.length);
+        } else {
+            Map<String, Object> all = new LinkedHashMap<>();
+            all.put("op", "put");
+            all.putAll(fields);
+            all.put("key", whole);
+            BulkItem item = new BulkItem(place, whole, all);
+            if (!item.deletes() || value.length > 0) {
+                // Always base64: JSON escapes could make a text of the largest size too long for a request.
+                all.put("value", Base64.getEncoder().encodeToString(value));
+            }
+            valid++;
+            sink.accept(item);
+        }
+    }
+
+    void rejectSize(String place, String key, long bytes) {
+        reject(place, key, "a value has at most " + Limits.VALUE_BYTES_MAX + " bytes, this one " + bytes);
+    }
+
+    /** Records an invalid item. {@code key} is empty when it is not known. */
+    void reject(String place, String key, String why) {
+        if (++invalid <= ERRORS_MAX) {
+            errors.add(place + (key.isEmpty() ? "" : ", key " + ValuePreview.printable(key)) + ": " + why);
+        }
+    }
+
+    /** Counts one key for a note, which is printed after "N keys". */
+    void noteKey(String what) {
+        keyNotes.merge(what, 1L, Long::sum);
+    }
+
+    void note(String text) {
+        fileNotes.add(text);
+    }
+}

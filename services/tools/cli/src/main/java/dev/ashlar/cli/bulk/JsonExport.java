@@ -1,0 +1,181 @@
+package dev.ashlar.cli.bulk;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.client.http.JsonValue;
+
+/**
+ * Reads the output of {@code ashlar export}, {@code etcdctl get -w json}, {@code consul kv export} and Consul's
+ * {@code ?recurse}.
+ */
+final class JsonExport {
+    private static final String PLAIN_TEXT = "Write plain text as `text`: {\"key\":\"a\",\"text\":\"b\"}";
+
+    private static final Set<String> FIELDS =
+            Set.of("op", "key", "value", "text", "content_type", "ttl", "revision", "absent", "idempotency_key");
+
+    private final Documents documents;
+    private final Items items;
+    /** Whether some document names a key. If none does, this is JSON of another kind. */
+    private boolean recognized;
+    /** Whether some item has a value, or is a deletion. */
+    private boolean hasValues;
+
+    private JsonExport(Documents documents, Items items) {
+        this.documents = documents;
+        this.items = items;
+    }
+
+    /** Returns whether the input has an end marker, which tells an export of no keys from a failed one. */
+    static boolean read(InputStream in, Items items, boolean allowsKeysOnly) throws IOException, InterruptedException {
+        Documents documents = new Documents(in);
+        JsonExport export = new JsonExport(documents, items);
+        for (byte[] document = documents.next(); document != null; document = documents.next()) {
+            export.item(document);
+        }
+        if (items.invalid() > 0 && !export.recognized) {
+            throw ImportSource.unknownFormat();
+        }
+        if (items.valid() > 0 && !export.hasValues && !allowsKeysOnly) {
+            throw new IOException("no key has a value, as in an export with --keys-only. Export again with values;"
+                    + " if the values really are empty, add --allow-empty");
+        }
+        return documents.form() != Documents.Form.LINES;
+    }
+
+    private void item(byte[] document) throws IOException, InterruptedException {
+        JsonValue item;
+        try {
+            item = JsonValue.parse(document);
+        } catch (IOException notJson) {
+            recognized |= new String(document, StandardCharsets.ISO_8859_1).matches("(?s)\\s*\\{\\s*\"(op|key)\".*");
+            if (recognized && documents.endedWithinLine()) {
+                throw new IOException(documents.place() + ", the last one, is not JSON (" + notJson.getMessage()
+                        + "): the export may have been cut short");
+            }
+            reject("", "not JSON: " + notJson.getMessage());
+            return;
+        }
+        if (item.has("export_failed")) {
+            throw new IOException("the export was cut short: `ashlar export` failed before its end");
+        }
+        recognized |= item.has("key") || item.has("Key");
+        if (documents.form() == Documents.Form.ETCD) {
+            etcd(item);
+        } else if (item.has("Key") && item.has("Flags")) {
+            consul(item.path("Key"), item.path("Value"), item.path("Flags"), item.path("Namespace"));
+        } else if (item.has("flags") && !item.has("op")) {
+            consul(item.path("key"), item.path("value"), item.path("flags"), item.path("namespace"));
+        } else {
+            own(item);
+        }
+    }
+
+    private void etcd(JsonValue item) throws InterruptedException {
+        hasValues |= item.has("value");
+        // Registrations and leaderships, which would never expire here.
+        if (!item.path("lease").asText("0").equals("0")) {
+            items.noteKey("under a lease of etcd left out: the programs that own them must write them again");
+            return;
+        }
+        byte[] name = base64("", "key", item.path("key"));
+        String key = name == null ? null : ValuePreview.text(name);
+        if (key != null) {
+            put(key, item.path("value"));
+        } else if (name != null) {
+            reject(
+                    new String(name, StandardCharsets.UTF_8),
+                    "the key is not UTF-8 (base64 " + item.path("key").asText() + ")");
+        }
+    }
+
+    private void consul(JsonValue key, JsonValue value, JsonValue flags, JsonValue namespace)
+            throws InterruptedException {
+        hasValues |= value.isText();
+        if (!flags.asText("0").equals("0")) {
+            items.noteKey("with flags of Consul, which are not kept");
+        }
+        if (!namespace.asText().isEmpty() && !namespace.asText().equals("default")) {
+            items.noteKey("in a namespace of Consul, which is not kept: import each namespace with its own --prefix");
+        }
+        put(key.asText(), value);
+    }
+
+    private void put(String key, JsonValue base64) throws InterruptedException {
+        byte[] value = base64(key, "value", base64);
+        if (value != null) {
+            items.put(documents.place(), key, value, Map.of());
+        }
+    }
+
+    private void own(JsonValue item) throws InterruptedException {
+        hasValues = true;
+        String key = item.path("key").asText();
+        String problem = problem(item);
+        if (problem != null) {
+            reject(key, problem);
+            return;
+        }
+        Map<String, Object> fields = new LinkedHashMap<>(item.fields());
+        fields.keySet().removeAll(Set.of("text", "value"));
+        if (item.path("text").isText()) {
+            items.put(documents.place(), key, item.path("text").asText(), fields);
+            return;
+        }
+        byte[] value = base64(key, "value", item.path("value"));
+        if (value != null && !item.has("op") && ValuePreview.text(value) == null) {
+            // A short word is often valid base64, and would silently be stored as other bytes.
+            reject(key, "`value` is base64, and this one does not decode to text. " + PLAIN_TEXT);
+        } else if (value != null) {
+            items.put(documents.place(), key, value, fields);
+        }
+    }
+
+    /** What is wrong with an item of Ashlar's own format; null when nothing is. */
+    private static String problem(JsonValue item) {
+        if (!item.isObject()) {
+            return "not an object such as {\"key\":\"a\",\"text\":\"b\"}";
+        }
+        for (String field : item.fields().keySet()) {
+            if (!FIELDS.contains(field)) {
+                return "the field '" + ValuePreview.printable(field) + "' is not known";
+            }
+        }
+        for (String field : new String[] {"key", "text", "value"}) {
+            if (item.has(field)
+                    && !item.path(field).isText()
+                    && !item.path(field).isNull()) {
+                return "`" + field + "` must be a JSON string: put it in double quotes";
+            }
+        }
+        String op = item.path("op").asText("put");
+        if (!op.equals("put") && !op.equals("delete")) {
+            return "`op` must be put or delete";
+        }
+        boolean oneValue = item.path("text").isText() != item.path("value").isText();
+        return item.path("key").isText() && (oneValue || op.equals("delete"))
+                ? null
+                : "it needs `key`, and either `text` or `value` (base64)";
+    }
+
+    /** The decoded bytes; null after the item was rejected. */
+    private byte[] base64(String key, String field, JsonValue text) {
+        try {
+            return Base64.getDecoder().decode(text.isNull() ? "" : text.asText());
+        } catch (IllegalArgumentException notBase64) {
+            reject(key, "`" + field + "` must be base64. " + PLAIN_TEXT);
+            return null;
+        }
+    }
+
+    private void reject(String key, String why) {
+        items.reject(documents.place(), key, why);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.ashlar.cli.bulk;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+
+/** Decodes a file as editors save it: UTF-8, or UTF-16 with a byte order mark, and any kind of line ending. */
+final class TextFile {
+    private static final int BYTES_MAX = 16 << 20;
+
+    private TextFile() {}
+
+    /**
+     * The text without a byte order mark, with {@code \n} for every line ending.
+     *
+     * @param orLatin1 whether a file that is not UTF-8 is ISO 8859-1, as Java's resource bundles assume
+     */
+    static String read(InputStream in, boolean orLatin1, Items items) throws IOException {
+        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+        if (bytes.length > BYTES_MAX) {
+            throw new IOException("it is larger than 16 MiB, the limit for this format; split it");
+        }
+        Charset charset = hasUtf16Mark(bytes) ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        CharBuffer decoded = CharBuffer.allocate(bytes.length);
+        boolean invalid = charset.newDecoder()
+                .decode(ByteBuffer.wrap(bytes), decoded, true)
+                .isError();
+        String text = decoded.flip().toString();
+        if (invalid) {
+            if (!orLatin1 || charset.equals(StandardCharsets.UTF_16) || text.startsWith("\uFEFF") || !isLatin1(bytes)) {
+                throw new IOException("line " + lineAt(normalized(text), Integer.MAX_VALUE) + " is not " + charset
+                        + "; save the file as UTF-8");
+            }
+            items.note("the file is not UTF-8, and was read as ISO 8859-1");
+            text = new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+        if (text.indexOf('\0') >= 0) {
+            throw new IOException("it has NUL bytes, so it is binary or UTF-16; save the file as UTF-8");
+        }
+        return normalized(text);
+    }
+
+    static boolean hasUtf16Mark(byte[] start) {
+        int mark = start.length < 2 ? 0 : (start[0] & 0xff) << 8 | (start[1] & 0xff);
+        return mark == 0xfeff || mark == 0xfffe;
+    }
+
+    /** Bytes 0x80 to 0x9f are control characters in ISO 8859-1: a file that has them is in some other encoding. */
+    private static boolean isLatin1(byte[] bytes) {
+        for (byte b : bytes) {
+            if ((b & 0xe0) == 0x80) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** A mark at the start of a later line is left over from joining two files. */
+    private static String normalized(String text) {
+        return text.replace("\r\n", "\n").replace('\r', '\n').replaceAll("(?m)^\uFEFF+", "");
+    }
+
+    /** The number of the line that has this position, from 1. */
+    static long lineAt(String text, int position) {
+        return 1 + text.chars().limit(position).filter(c -> c == '\n').count();
+    }
+}

@@ -1,0 +1,116 @@
+package dev.ashlar.cli.command;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+import dev.ashlar.cli.bulk.BulkItem;
+import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.JsonValue;
+
+/**
+ * Compares the keys of an import with the cluster, for {@code diff}, {@code import --dry-run} and
+ * {@code import --prune}. Memory: the keys and previews of the input, and one page of the cluster.
+ */
+final class Comparison {
+    /** How a key of the cluster relates to the input. */
+    enum Change {
+        CREATE,
+        REPLACE,
+        DELETE,
+        ONLY_IN_CLUSTER,
+        /** Value and content type are equal. */
+        SAME
+    }
+
+    /** A summary of one value. {@code contentType} is empty when the input names none. */
+    record Value(String hash, int bytes, String preview, String contentType, boolean expires) {
+        static Value of(byte[] value, String contentType, boolean expires) {
+            return new Value(sha256(value), value.length, ValuePreview.of(value), contentType, expires);
+        }
+    }
+
+    /** Receives the result for each key. A value is null on the side that lacks the key. */
+    interface Listener {
+        void accept(Change change, String key, Value cluster, Value input);
+    }
+
+    /** The value is null for a key that the input deletes. */
+    private final Map<String, Value> wanted = new LinkedHashMap<>();
+
+    /** Adds an item of the input. If a key occurs twice, the last item counts. */
+    void add(BulkItem item) {
+        wanted.put(
+                item.key(),
+                item.deletes()
+                        ? null
+                        : Value.of(
+                                item.value(), item.contentType(), item.fields().containsKey("ttl")));
+    }
+
+    /**
+     * Runs the comparison, once.
+     *
+     * @param scope prefix below which the cluster's other keys are reported too; null for the keys of the input alone
+     */
+    void run(ApiClient stores, String scope, Listener listener) throws InterruptedException {
+        if (scope == null && wanted.isEmpty()) {
+            return;
+        }
+        String prefix = scope == null ? commonPrefix() : scope;
+        KeyPages pages = new KeyPages(stores, prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix), null);
+        for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
+            for (JsonValue item : items) {
+                String key = item.path("key").asText();
+                boolean named = wanted.containsKey(key);
+                if (named || scope != null) {
+                    Value input = wanted.remove(key);
+                    Value cluster = Value.of(
+                            Base64.getDecoder().decode(item.path("value").asText()),
+                            item.path("content_type").asText(),
+                            item.has("expires_in_ms"));
+                    listener.accept(named ? change(cluster, input) : Change.ONLY_IN_CLUSTER, key, cluster, input);
+                }
+            }
+        }
+        wanted.forEach((key, input) -> {
+            if (input != null) {
+                listener.accept(Change.CREATE, key, null, input);
+            }
+        });
+    }
+
+    private static Change change(Value cluster, Value input) {
+        if (input == null) {
+            return Change.DELETE;
+        }
+        boolean sameType = input.contentType.isEmpty() || input.contentType.equals(cluster.contentType);
+        return sameType && input.hash.equals(cluster.hash) ? Change.SAME : Change.REPLACE;
+    }
+
+    /** The longest prefix of all keys: no more of the cluster has to be read. */
+    private String commonPrefix() {
+        String common = wanted.keySet().iterator().next();
+        for (String key : wanted.keySet()) {
+            int same = 0;
+            while (same < Math.min(common.length(), key.length()) && common.charAt(same) == key.charAt(same)) {
+                same++;
+            }
+            common = common.substring(0, same);
+        }
+        boolean halved = !common.isEmpty() && Character.isHighSurrogate(common.charAt(common.length() - 1));
+        return halved ? common.substring(0, common.length() - 1) : common;
+    }
+
+    private static String sha256(byte[] value) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(value));
+        } catch (NoSuchAlgorithmException never) {
+            throw new IllegalStateException(never);
+        }
+    }
+}

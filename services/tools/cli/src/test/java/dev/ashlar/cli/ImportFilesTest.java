@@ -1,0 +1,252 @@
+package dev.ashlar.cli;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.Limits;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** {@code ashlar import} of folders, {@code .env} and {@code .properties} files, and {@code --prune}. */
+class ImportFilesTest {
+    private static final String CLUSTER = """
+            {"items":[
+             {"key":"app/changed","value":"b2xk","revision":1,"content_type":"application/octet-stream"},
+             {"key":"app/gone","value":"MQ==","revision":2,"content_type":"application/octet-stream"},
+             {"key":"app/same","value":"MQ==","revision":3,"content_type":"application/octet-stream"},
+             {"key":"app/timed","value":"MQ==","revision":4,"content_type":"text/plain","expires_in_ms":900}],
+             "cursor":null}
+            """;
+
+    private final FakeStore store = new FakeStore();
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, '', LF", "UTF-8, \uFEFF, CRLF", "UTF-8, '', CR", "UTF-16LE, \uFEFF, CRLF"})
+    void anEnvFileIsReadHoweverItWasSaved(String charset, String mark, String ending) throws IOException {
+        String text = mark + """
+                PLAIN=grün
+                # a comment
+
+                export SPACED = two words  # a comment
+                URL=postgres://db/a?b=c#d
+                EMPTY=
+                DOUBLE="a\\tb \\"c\\" # d \\\\" # a comment
+                SINGLE='C:\\new ${HOME}'
+                PEM="one
+                two"
+                LAST=${HOME}""".replace("\n", ending.replace("CR", "\r").replace("LF", "\n"));
+        Path file = Files.writeString(directory.resolve(".env.production"), text, Charset.forName(charset));
+        accepts(8);
+
+        Ran ran = ashlar(file, "--prefix", "e/");
+
+        assertThat(sent())
+                .as(ran.err())
+                .containsExactly(
+                        "e/PLAIN=grün",
+                        "e/SPACED=two words",
+                        "e/URL=postgres://db/a?b=c#d",
+                        "e/EMPTY=",
+                        "e/DOUBLE=a\tb \"c\" # d \\",
+                        "e/SINGLE=C:\\new ${HOME}",
+                        "e/PEM=one\ntwo",
+                        "e/LAST=${HOME}");
+        assertThat(ran.err()).contains("1 key with ${...}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a.env        | A=1;secret        | line 2: expected NAME=value
+            a.env        | A=1;B="secret;C=2 | the quote that opens on line 2 is never closed
+            a.env        | A="se"cret"       | line 1, key A: text follows the closing quote
+            a.env        | A=1;B=sécret      | line 2 is not UTF-8
+            a.env        | # nothing         | it has no keys
+            a.env        | a: secret;b: 2    | format is not known
+            a.properties | a=1;dir=C:\\users | line 2 has \\u without
+            a.properties | =secret           | the key is empty
+            """)
+    void aBrokenFileIsNamedWithoutItsValues(String name, String lines, String message) throws IOException {
+        Ran ran = ashlar(Files.writeString(directory.resolve(name), lines.replace(';', '\n'), ISO_8859_1));
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err()).contains(message).doesNotContain("cret");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8, \uFEFF", "ISO-8859-1, ''"})
+    void propertiesAreThoseThatJavaReads(String charset, String mark) throws IOException {
+        String text =
+                mark + "a.b = grün\r\n! a comment\r\nc: \\u20ac\r\nd=one, \\\r\n   two\r\ne\\ f=\"x\"\r\na.b=grüner";
+        accepts(4);
+
+        ashlar(Files.writeString(directory.resolve("app.properties"), text, Charset.forName(charset)));
+
+        assertThat(sent()).containsExactly("a.b=grüner", "c=€", "d=one, two", "e f=\"x\"");
+    }
+
+    @Test
+    void aPipeNeedsItsFormat() {
+        accepts(1);
+
+        Ran.ashlar(Map.of(), "A=1\n", "import", "-", "--format", "env", "-e", store.url());
+
+        assertThat(sent()).containsExactly("A=1");
+    }
+
+    @Test
+    void eachFileOfAFolderIsAKey() throws IOException {
+        files("db/url", "postgres://db\r\n", "empty", "", ".git/HEAD", "main", "..data/mounted", "1");
+        Files.createSymbolicLink(directory.resolve("mounted"), Path.of("..data/mounted"));
+        accepts(3);
+
+        Ran ran = ashlar(directory, "--prefix", "app/");
+
+        assertThat(sent()).containsExactly("app/db/url=postgres://db\r\n", "app/empty=", "app/mounted=1");
+        assertThat(ran.err()).contains("left out 2 hidden names");
+    }
+
+    @Test
+    void filesThatCannotBeKeysStopTheImport() throws IOException {
+        files("private", "1", "config/large", "x".repeat(Limits.VALUE_BYTES_MAX + 1), "config/ok", "1");
+        Files.createSymbolicLink(directory.resolve("config/out"), Path.of("../private"));
+        Files.createSymbolicLink(directory.resolve("config/loop"), Path.of("."));
+        Files.createSymbolicLink(directory.resolve("config/broken"), Path.of("missing"));
+
+        Ran ran = ashlar(directory.resolve("config"));
+
+        assertThat(ran.err())
+                .contains("key large: a value has at most", "key out: the symbolic link leads out", "a loop")
+                .contains("no target", "4 of 5");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void pruneWritesTheChangesAndThenDeletes() throws IOException {
+        files("changed", "new", "new", "1", "same", "1", "timed", "1");
+        store.answers(200, CLUSTER);
+        accepts(3);
+        accepts(1);
+
+        Ran ran = ashlar(directory, "--prefix", "app/", "--prune");
+
+        assertThat(ran.out()).as(ran.err()).isEqualTo("imported 3 keys, deleted 1, unchanged 1\n");
+        assertThat(store.asked.getFirst().uri()).contains("prefix=app%2F&");
+        assertThat(sent()).containsExactly("app/changed=new", "app/new=1", "app/timed=1", "delete app/gone");
+    }
+
+    @Test
+    void pruneDeletesNothingAfterARefusedWrite() throws IOException {
+        files("changed", "new");
+        store.answers(200, CLUSTER).answers(207, "{\"items\":[{\"status\":507,\"code\":\"disk_full\"}]}");
+
+        assertThat(ashlar(directory, "--prefix", "app/", "--prune").exit()).isEqualTo(3);
+        assertThat(sent()).containsExactly("app/changed=new");
+    }
+
+    @Test
+    void aDryRunListsKeysAndSendsNothing() throws IOException {
+        files("changed", "new", "new", "1", "same", "1");
+        store.answers(200, CLUSTER);
+
+        Ran pruning = ashlar(directory, "--prefix", "app/", "--prune", "--dry-run");
+
+        assertThat(pruning.exit()).isZero();
+        assertThat(pruning.out()).isEqualTo("replace app/changed\ndelete app/gone\ndelete app/timed\ncreate app/new\n");
+        assertThat(ashlar(directory, "--prefix", "app/", "--dry-run", "--if-absent", "-o", "json")
+                        .out())
+                .isEqualTo("{\"key\":\"app/new\",\"change\":\"create\"}\n");
+        assertThat(sent()).isEmpty();
+    }
+
+    @Test
+    void pruneRefusesWhatWouldDeleteTooMuch() throws IOException {
+        files("none.json", "[]", "app.jsonl", "{\"key\":\"app/a\",\"text\":\"1\"}\n");
+        Path empty = Files.createDirectory(directory.resolve("empty"));
+
+        assertThat(ashlar(directory, "--prune").exit()).isEqualTo(2);
+        assertThat(ashlar(directory, "--prune", "--prefix", "app").exit()).isEqualTo(2);
+        assertThat(ashlar(directory, "--prune", "--prefix", "app/", "--skip").exit())
+                .isEqualTo(2);
+        assertThat(ashlar(Path.of(""), "--prune", "--prefix", "app/").exit()).isEqualTo(2);
+        assertThat(ashlar(empty, "--prune", "--prefix", "app/").err()).contains("--allow-empty");
+        assertThat(ashlar(directory.resolve("none.json"), "--prune", "--prefix", "app/")
+                        .err())
+                .contains("would delete everything below app/");
+        assertThat(ashlar(directory.resolve("app.jsonl"), "--prune", "--prefix", "app/")
+                        .err())
+                .contains("already begin with app/");
+        assertThat(store.asked).isEmpty();
+
+        store.answers(200, CLUSTER);
+        accepts(4);
+        assertThat(ashlar(empty, "--prune", "--prefix", "app/", "--allow-empty").out())
+                .isEqualTo("imported 0 keys, deleted 4, unchanged 0\n");
+    }
+
+    private void files(String... namesAndTexts) throws IOException {
+        for (int i = 0; i < namesAndTexts.length; i += 2) {
+            Path file = directory.resolve(namesAndTexts[i]);
+            Files.createDirectories(file.getParent());
+            Files.writeString(file, namesAndTexts[i + 1]);
+        }
+    }
+
+    /** Prepares the response to a batch of this many items. */
+    private void accepts(int items) {
+        store.answers(200, "{\"items\":[" + ",{\"status\":200}".repeat(items).substring(1) + "]}");
+    }
+
+    /** The items of all batches, as {@code key=value} or {@code delete key}. */
+    private List<String> sent() {
+        List<String> sent = new ArrayList<>();
+        for (FakeStore.Asked request : store.asked) {
+            for (JsonValue item : request.method().equals("POST") ? itemsOf(request.body()) : JsonValue.NOTHING) {
+                String key = item.path("key").asText();
+                byte[] value = Base64.getDecoder().decode(item.path("value").asText());
+                sent.add(
+                        item.path("op").asText().equals("put")
+                                ? key + "=" + new String(value, UTF_8)
+                                : "delete " + key);
+            }
+        }
+        return sent;
+    }
+
+    private static JsonValue itemsOf(String body) {
+        try {
+            return JsonValue.parse(body.getBytes(UTF_8)).path("items");
+        } catch (IOException notJson) {
+            throw new AssertionError(body, notJson);
+        }
+    }
+
+    private Ran ashlar(Path source, String... options) {
+        return Ran.ashlar(Stream.concat(Stream.of("import", source.toString(), "-e", store.url()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+}
