@@ -9,6 +9,7 @@
 {{- $env := dict
   "ASHLAR_ADVERTISE_HOST" (printf "$(ASHLAR_NAME).%s-headless.%s" $name $domain)
   "ASHLAR_COORDINATORS" (printf "srv:_http._tcp.coordinator-headless.%s" $domain)
+  "ASHLAR_VERSION" (include "ashlar.image" (list $ $name) | trimAll "\"")
   "ASHLAR_AUTH" (ternary "on" "off" $.Values.auth)
   "ASHLAR_AUTH_TOKENS_FILE" "/etc/ashlar/auth/tokens.json"
   "ASHLAR_AUTH_PEER_TOKEN_FILE" "/etc/ashlar/auth/peer-token" }}

@@ -7,6 +7,12 @@ replacements:
     targets: # "no namespace" is the first selector before kustomize 5.8, and the second from then on
       - {select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}
       - {select: {namespace: '^$'}, fieldPaths: [metadata.namespace], options: {create: true}}
+  # A pod reports the tag of its image as its version, also when the image got that tag after its build.
+  - source: {kind: StatefulSet, name: coordinator, fieldPath: spec.template.spec.containers.0.image}
+    targets:
+      - select: {kind: StatefulSet, name: coordinator}
+        fieldPaths: ['spec.template.spec.containers.0.env.[name=ASHLAR_VERSION].value']
+        options: {create: true}
 # Version, replicas and settings are in overlays/rolling. Use `make switch` for this path: see gitops/README.md.
 resources:
   - ../../rolling/coordinator

@@ -1,11 +1,9 @@
 // The state of the cluster, and the orders that an operator gives.
 import { json } from './api.js';
-import { button, byId, el, redraw, size, table } from './dom.js';
+import { button, el, size, table } from './dom.js';
 import { drain, decommission, finalize, transfer, undrain } from './orders.js';
+import { phaseOf, rate, showView, stateOf } from './view.js';
 
-const LOOK_EVERY_MS = 1000;
-const listeners = new Set();
-let seen = null;
 /** What a finalize would do now, in the words of the coordinators; empty when this person may not ask. */
 let format = '';
 /** The event of the last backup: null when there is none, undefined before the first search. */
@@ -15,33 +13,8 @@ const EVENTS_A_PAGE = 1000;
 const EVENTS_KEPT = 10_000;
 const NEWEST = /nothing to do$/;
 
-/** Asks for the state as long as the page is open and waits for no token, and shows its health in the title. */
-export async function watchCluster() {
-  for (;;) {
-    if (!document.hidden && byId('login').hidden) {
-      const health = byId('health');
-      try {
-        // A coordinator of another version may leave out what this page knows.
-        seen = { problems: [], stores: [], shards: [], coordinators: [], ...await json('/v1/cluster') };
-        health.textContent = seen.health;
-        health.className = `pill ${seen.health}`;
-        listeners.forEach(draw => draw());
-      } catch (refused) {
-        health.textContent = refused.status === 401 ? 'token?' : 'no answer';
-        health.className = 'pill unavailable';
-      }
-    }
-    await new Promise(done => setTimeout(done, LOOK_EVERY_MS));
-  }
-}
-
 export function showCluster(part) {
-  const draw = () => {
-    if (!part.isConnected) listeners.delete(draw);
-    else if (seen) redraw(part, ...sections(seen));
-  };
-  listeners.add(draw);
-  draw();
+  showView(part, sections);
   askFormat();
   findBackup().catch(() => {});
 }
@@ -69,10 +42,10 @@ async function askFormat() {
   format = await json('/v1/finalize').then(answer => answer.state, () => '');
 }
 
-function sections(view) {
+function sections(view, problems) {
   const stores = view.stores.filter(store => store.state !== 'lost' || store.replicas > 0);
   return [
-    el('ul', { className: 'problems', hidden: !view.problems.length }, ...view.problems.map(problem => el('li', {}, problem))),
+    problems,
     el('h2', {}, 'Stores'),
     table(['Store', 'State', 'Version', 'Disk use', 'Shards', 'Requests a second', 'Latency (p99)', 'Actions'],
       stores.map(store => storeRow(view, store))),
@@ -80,11 +53,12 @@ function sections(view) {
     el('div', { className: 'wide' }, shardTable(view, stores)),
     legend(),
     el('h2', {}, 'Coordinators'),
-    table(['Coordinator', 'Address', 'Role'], view.coordinators.map(each =>
-      [each.name, each.http_address, each.leader ? 'leads' : each.silent ? 'does not answer' : 'follows'])),
+    table(['Coordinator', 'State', 'Version', 'Address', 'Role'], view.coordinators.map(each =>
+      [each.name, stateOf(each), each.version ?? '', each.http_address,
+        each.leader ? 'leads' : phaseOf(each) === 'down' ? 'does not answer' : 'follows'])),
     el('h2', {}, 'Data format'),
-    el('p', {}, format ? `This cluster has ${format}. ` : '', 'An upgraded cluster keeps an older format, so that the release before can still ',
-      'run it. The newest one brings etcd\'s API, and revisions that go on after a restore.'),
+    el('p', {}, format ? `This cluster has ${format}. ` : '', NEWEST.test(format) ? ''
+      : 'An upgraded cluster keeps its format until it is finalized, so that the release before can still run it.'),
     button('Finalize…', () => finalize().then(askFormat), { id: 'finalize', hidden: NEWEST.test(format) }),
     el('h2', {}, 'Backup'),
     el('p', { id: 'last-backup' }, lastBackup()),
@@ -101,18 +75,18 @@ function storeRow(view, store) {
   const order = (text, give, danger) =>
     button(`${text}…`, () => give(store), { id: `${text}-${store.name}`, className: danger ? 'danger' : '',
       'aria-label': `${text} ${store.name}` });
-  const orders = store.state === 'lost' ? []
+  const stops = phaseOf(store) === 'stopping' || phaseOf(store) === 'down';
+  const orders = store.state === 'lost' || (stops && store.state === 'draining') ? []
     : store.state === 'draining' || store.state === 'decommissioning' ? [order('Undrain', undrain)] : [order('Drain', drain)];
   if (store.state !== 'lost' && store.state !== 'decommissioning') orders.push(order('Decommission', decommission, true));
   return [
     el('span', { title: `disk ${store.disk_id}, incarnation ${store.incarnation}, ${store.http_address}` },
       el('strong', {}, store.name), store.zone ? el('span', { className: 'soft' }, ` ${store.zone}`) : ''),
-    el('span', {}, el('span', { className: `state ${store.state}` }, store.state === 'draining' && !led.length ? 'drained' : store.state),
-      ...(store.alarms ?? []).map(alarm => el('span', { className: 'state down' }, ` ${alarm}`))),
+    stateOf(store),
     store.version,
-    size(store.data_bytes),
+    store.last_seen_ms_ago < 0 ? '' : size(store.data_bytes),
     `holds ${store.replicas}, leads ${led.length}`,
-    requests(store.load),
+    phaseOf(store) === 'down' ? '' : requests(store.load),
     store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
     el('span', { className: 'buttons' }, ...orders),
   ];
@@ -121,9 +95,8 @@ function storeRow(view, store) {
 /** Requests a second; a store of an older version does not tell them. */
 function requests(load) {
   if (!load) return '';
-  const number = each => (each ?? 0).toLocaleString('en', { maximumFractionDigits: 1 });
-  return el('span', {}, `${number(load.reads_per_s)} reads, ${number(load.writes_per_s)} writes`,
-    load.failed_per_s ? el('span', { className: 'state down' }, `, ${number(load.failed_per_s)} failed`) : '');
+  return el('span', {}, `${rate(load.reads_per_s)} reads, ${rate(load.writes_per_s)} writes`,
+    load.failed_per_s ? el('span', { className: 'state down' }, `, ${rate(load.failed_per_s)} failed`) : '');
 }
 
 function shardTable(view, stores) {
@@ -139,7 +112,7 @@ function replica(shard, store) {
   if (!here) return '';
   const where = `Shard ${shard.shard} on ${store.name}`;
   const sign = (text, className, means) => el('span', { className: `sign ${className}`, title: `${where} ${means}` }, text);
-  if (store.state === 'down' || store.state === 'lost') return sign('!', 'gone', `is away: the store is ${store.state}`);
+  if (phaseOf(store) === 'down') return sign('!', 'gone', `is away: the store is ${store.state === 'lost' ? 'lost' : 'down'}`);
   if (here.replica === shard.leader_replica) return sign('L', 'leads', 'leads');
   if (here.kind === 'learner') return sign('l', 'learns', 'receives the log, and does not vote yet');
   const should = here.replica === shard.preferred_leader ? ' should' : '';

@@ -1,14 +1,17 @@
 // The frame of the page: which part is shown (by the address behind #), the token, and the health in the title.
 import { token } from './api.js';
-import { showCluster, watchCluster } from './cluster.js';
+import { showCluster } from './cluster.js';
 import { byId, el, question, tell } from './dom.js';
 import { showEvents } from './events.js';
 import { showKeys } from './keys.js';
 import { showKeyspaces } from './keyspaces.js';
+import { showLive } from './live.js';
 import { showLocks } from './locks.js';
 import { hasUnsaved, setUnsaved, showKey, showNewKey } from './value.js';
+import { watchCluster } from './view.js';
 
-const PAGES = { cluster: showCluster, keys: showKeys, key: showKey, new: showNewKey, locks: showLocks, keyspaces: showKeyspaces, events: showEvents };
+const PAGES = { cluster: showCluster, live: showLive, keys: showKeys, key: showKey, new: showNewKey, locks: showLocks,
+  keyspaces: showKeyspaces, events: showEvents };
 const MENU = { key: 'keys', new: 'keys' };
 
 /** Shows the part that the address names. What the part before it still receives goes to elements that are shown no more. */

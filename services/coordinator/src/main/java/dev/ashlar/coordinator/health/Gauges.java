@@ -12,6 +12,7 @@ import io.quarkus.runtime.StartupEvent;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.tls.Certificates;
+import dev.ashlar.common.memory.ResidentMemory;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.state.Presence;
 
@@ -31,6 +32,9 @@ public class Gauges {
         Gauge.builder("ashlar_build_info", () -> 1)
                 .description("Always 1; the label has the version of this process")
                 .tag("version", node.version())
+                .register(registry);
+        Gauge.builder("ashlar_resident_memory_bytes", ResidentMemory::bytes)
+                .description("Resident set size of this process; NaN on other systems than Linux")
                 .register(registry);
         certificate(registry, access, "tls.crt", Certificates::certificateExpiry);
         certificate(registry, access, "ca.crt", Certificates::caExpiry);

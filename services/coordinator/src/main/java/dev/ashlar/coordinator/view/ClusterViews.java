@@ -66,7 +66,7 @@ public final class ClusterViews {
         }
         boolean aboutToStop = store.state() == StoreState.UP
                 && seen.filter(s -> s.state() == StoreState.DRAINING).isPresent();
-        PhaseAndReason phase = phases.of(store);
+        PhaseAndReason phase = phases.among(state, store);
         Optional<StoreSeen> running = seen.filter(s -> phase.phase() != Phase.DOWN);
         return new StoreInfo(
                 store.id().name(),

@@ -3,6 +3,8 @@ package dev.ashlar.coordinator.view;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.StoreId;
@@ -15,6 +17,7 @@ import dev.ashlar.coordinator.journal.Journal;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.membership.StoreSeen;
 import dev.ashlar.coordinator.membership.Timing;
+import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
 
@@ -34,6 +37,30 @@ public record StorePhases(
         Map<StoreId, Long> lagEntries,
         long nowMs,
         long wallMs) {
+
+    private static final Pattern BLOCKER = Pattern.compile("(\\S+) is (?:down|starting|stopping)\\b");
+
+    /**
+     * As {@link #of(StoreRecord)}, for display next to the other stores. The safe stop counts a store as stopping or
+     * starting for some seconds longer than it is, so the reason for a wait gets the phases that those stores have.
+     */
+    PhaseAndReason among(ClusterState state, StoreRecord store) {
+        PhaseAndReason own = of(store);
+        return new PhaseAndReason(
+                own.phase(),
+                BLOCKER.matcher(own.reason())
+                        .replaceAll(blocker -> Matcher.quoteReplacement(state.presentStores().stream()
+                                .filter(other -> other.id().name().equals(blocker.group(1)))
+                                .findFirst()
+                                .map(other -> of(other).phase())
+                                .map(phase -> switch (phase) {
+                                    case STARTING, CATCHING_UP, STOPPING, DOWN ->
+                                        blocker.group(1) + " is " + phase.text();
+                                    case SERVING, WAITING_TO_STOP -> blocker.group(1) + " has just become ready";
+                                    case UNKNOWN -> blocker.group();
+                                })
+                                .orElse(blocker.group()))));
+    }
 
     public PhaseAndReason of(StoreRecord store) {
         if (store.presence() == Presence.LOST) {

@@ -87,7 +87,9 @@ public final class TimelineRecorder {
             // A lost disk shares its name with the store that has replaced it.
             if (StoreState.of(store.state()) != StoreState.LOST) {
                 present.add(store.name());
-                recordProcess(store.name(), store.incarnation(), store.phase(), store.version());
+                // A process may register twice, so only an incarnation that has sent a heartbeat counts as a start.
+                long incarnation = store.lastSeenMsAgo() < 0 ? 0 : store.incarnation();
+                recordProcess(store.name(), incarnation, store.phase(), store.version());
                 recordLoad(store);
             }
         }

@@ -21,6 +21,7 @@ import io.quarkus.runtime.StartupEvent;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.tls.Certificates;
+import dev.ashlar.common.memory.ResidentMemory;
 import dev.ashlar.raft.Pulse;
 import dev.ashlar.store.replica.IntegrityLoop;
 import dev.ashlar.store.replica.Replica;
@@ -51,6 +52,9 @@ public class StoreGauges {
         Gauge.builder("ashlar_build_info", () -> 1)
                 .description("Always 1; the label has the version of this process")
                 .tag("version", node.version())
+                .register(registry);
+        Gauge.builder("ashlar_resident_memory_bytes", ResidentMemory::bytes)
+                .description("Resident set size of this process; NaN on other systems than Linux")
                 .register(registry);
         certificate(registry, access, "tls.crt", Certificates::certificateExpiry);
         certificate(registry, access, "ca.crt", Certificates::caExpiry);

@@ -159,7 +159,12 @@ public final class Session {
         return ApiClient.brief(connection(endpoints()));
     }
 
-    /** The same for many calls at once: it keeps its connections. */
+    /** The API of these servers of the cluster, for calls that must be over sooner. */
+    public ApiClient servers(List<URI> servers, long timeoutMs) {
+        return ApiClient.brief(connection(servers, Math.min(timeoutMs, timeoutMs())));
+    }
+
+    /** The API of the stores for many calls at once: it keeps its connections. */
     public ApiClient busyStores() {
         return ApiClient.impatient(connection(endpoints()));
     }

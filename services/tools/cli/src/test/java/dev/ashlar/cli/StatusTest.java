@@ -44,12 +44,12 @@ class StatusTest {
                         0      store-0  3     9         L        !
                         1      ?        0     0         ·        !
 
-                        STORE    STATE  ZONE  VERSION  LEADERS  REPLICAS  DATA     SEEN       API             ALARMS
-                        store-0  up     z1    0.1.0    1        1         1.5 KiB  0.3 s ago  127.0.0.1:8080  -
-                        store-1  down   -     0.1.0    0        2         0 B      15 s ago   127.0.0.1:8081  disk_full
+                        STORE    STATE    ZONE  VERSION  LEADERS  REPLICAS  DATA     SEEN       API             ALARMS
+                        store-0  serving  z1    0.1.0    1        1         1.5 KiB  0.3 s ago  127.0.0.1:8080  -
+                        store-1  down     -     0.1.0    0        2         0 B      15 s ago   127.0.0.1:8081  disk_full
 
-                        COORDINATOR    ROLE    API
-                        coordinator-0  leader  127.0.0.1:8180
+                        COORDINATOR    STATE    VERSION  ROLE    API
+                        coordinator-0  serving  -        leader  127.0.0.1:8180
 
                         problems:
                           - store-1 is down

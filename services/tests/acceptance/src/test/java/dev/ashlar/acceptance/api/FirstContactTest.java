@@ -239,6 +239,22 @@ class FirstContactTest {
     }
 
     @Test
+    void everyProcessServesTheLeadersLiveView() {
+        for (ServerProcess process : cluster.processes()) {
+            Awaitility.await().atMost(LocalCluster.WAIT_MAX).untilAsserted(() -> {
+                var view = api.get(process, "/v1/cluster?timeline=true").json();
+                assertThat(view.path("authoritative").asBoolean()).isTrue();
+                assertThat(view.path("stores").findValuesAsText("phase"))
+                        .hasSize(3)
+                        .containsOnly("serving");
+                assertThat(view.path("coordinators").findValuesAsText("phase")).containsOnly("serving");
+                assertThat(view.path("timeline").path("changes").findValuesAsText("process"))
+                        .contains(process.name());
+            });
+        }
+    }
+
+    @Test
     void theJournalOfTheCoordinatorTellsOfTheStores() {
         Answer events = api.get(cluster.coordinators().getFirst(), "/v1/events?after=0");
         assertThat(events.status()).isEqualTo(200);

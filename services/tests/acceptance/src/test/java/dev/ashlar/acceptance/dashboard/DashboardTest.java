@@ -10,6 +10,8 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.acceptance.cluster.ServerProcess;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The dashboard apart from its keys: cluster, locks, events and orders. */
@@ -99,6 +101,31 @@ class DashboardTest extends Dashboard {
     }
 
     @Test
+    void theLivePageTellsAPlannedStopFromACrash() throws Exception {
+        ServerProcess store = cluster.stores().getFirst();
+        browser.load(page + "#/live");
+        browser.awaitTrue("document.querySelectorAll('.process.serving').length === 2");
+
+        store.terminate();
+        browser.awaitTrue("!!document.querySelector('.process.down')?.textContent.includes('planned stop')");
+        store.start();
+        browser.awaitTrue("document.querySelectorAll('.process.serving').length === 2");
+        assertThat(texts("td[data-label=Event]")).contains("stopped").doesNotContain("crashed");
+
+        store.kill();
+        browser.awaitText("no stop was announced");
+        store.start();
+        browser.awaitText("was killed, crashed or lost power");
+        browser.awaitTrue("document.querySelectorAll('.process.serving').length === 2");
+        assertThat(texts(".row.lane > span:first-child")).containsExactly("store-0", "coordinator-0");
+        assertThat(texts(".row.marks")).anyMatch(row -> row.startsWith("Restarts") && row.endsWith("2 in all"));
+        picture("live", WIDE, false);
+        picture("live-dark", WIDE, true);
+        picture("live-phone", PHONE, true);
+        cluster.awaitLeaders();
+    }
+
+    @Test
     void anOrderIsGivenByKeyboardOnceItsEffectIsConfirmed() throws Exception {
         browser.load(page);
         browser.awaitTrue("!!document.getElementById('Drain-store-0')");
@@ -115,7 +142,7 @@ class DashboardTest extends Dashboard {
         browser.awaitText("ordered. The events tell how it goes on.");
         browser.click("Undrain…");
         browser.click("Undrain store-0");
-        browser.awaitTrue("document.querySelectorAll('.state.up').length === 1");
+        browser.awaitTrue("document.querySelector('td[data-label=State]').textContent === 'serving'");
         browser.click("Events");
         browser.awaitText("store registered");
         picture("events", WIDE, false);

@@ -168,6 +168,23 @@ class ObservabilityTest {
         assertThat(send("", "GET", etcdUrl("/metrics"), "").statusCode()).isEqualTo(401);
     }
 
+    @Test
+    void bothServicesReportTheirResidentMemory() {
+        assertThat(List.of(store, coordinator))
+                .allSatisfy(process -> assertThat(metric(process, "ashlar_resident_memory_bytes"))
+                        .isBetween(16L << 20, 4L << 30));
+    }
+
+    @Test
+    void aStoreRelaysTheLeadersViewToAnyTokenAndToNobodyElse() {
+        String path = "/v1/cluster?timeline=true";
+
+        cluster.await(
+                "the leader's view", () -> api("alice", "GET", path).body().contains("\"step_ms\":5000"));
+
+        assertThat(api("", "GET", path).statusCode()).isEqualTo(401);
+    }
+
     /** Regenerate the page with {@code -Dashlar.metrics.write=true}. */
     @Test
     void theReferenceHasEveryMetric() throws IOException {

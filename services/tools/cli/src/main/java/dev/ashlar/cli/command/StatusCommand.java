@@ -3,6 +3,7 @@ package dev.ashlar.cli.command;
 import java.io.IOException;
 import java.net.URI;
 
+import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
@@ -27,12 +28,16 @@ public final class StatusCommand implements Command {
     public Syntax syntax() {
         return new Syntax("status", "Show shards, stores and coordinators, and whether all is well.")
                 .flag("--check", "Exit code 1 unless the health is ok.")
+                .flag("-w, --watch", "A live view of processes, versions and the last 15 minutes, until Ctrl-C.")
+                .option("--frames", "N", "With --watch: end after N frames.")
                 .footer(
                         "In the table of shards:",
                         "  L leads the shard · F follows and votes · l learns (does not vote) · ! its store is away · ? no leader",
                         "",
                         "Examples:",
                         "  ashlar status",
+                        "  ashlar status --watch",
+                        "  ashlar status --watch --frames 1     the live view once",
                         "  ashlar status --check && echo all is well");
     }
 
@@ -40,6 +45,18 @@ public final class StatusCommand implements Command {
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         check = given.has("--check");
+        Long frames = given.number("--frames");
+        if (frames != null && (frames < 1 || !given.has("--watch"))) {
+            throw new CliException(ExitCode.USAGE, "--frames takes a number from 1, and needs --watch");
+        }
+        if (given.has("--watch")) {
+            if (check) {
+                throw new CliException(ExitCode.USAGE, "--check and --watch exclude each other");
+            }
+            return new StatusWatch(session)
+                    .run(frames == null ? Long.MAX_VALUE : frames)
+                    .number();
+        }
         Answer answer = root.stores().ask(Call.get("/v1/cluster?live=true"));
         ClusterView view = ClusterJson.view(JsonValue.of(answer));
         if (root.output() == OutputFormat.json) {

@@ -72,6 +72,12 @@ final class Child {
         return policy;
     }
 
+    /** Notes a planned stop, which does not lengthen the pause before the next start. */
+    void stopped() {
+        ready = false;
+        policy = RestartPolicy.FRESH;
+    }
+
     boolean ready() {
         return ready;
     }

@@ -9,7 +9,8 @@ import java.nio.charset.StandardCharsets;
  * Lets no process outlive {@code ashlar dev}, even when that is killed by {@code kill -9} and can do nothing any more.
  *
  * <p>A small shell reads, from a pipe that this process alone holds open, which pids belong to it. When the pipe ends
- * without the word {@code done}, this process is gone, and the shell asks all of them to stop. It waits in a read and
+ * without the word {@code done}, this process is gone, and the shell asks all of them to stop, repeatedly: a second
+ * SIGTERM ends the wait of the safe stop. It waits in a read and
  * costs nothing.
  */
 final class Guard implements Closeable {
@@ -24,7 +25,13 @@ final class Guard implements Closeable {
                 done) exit 0 ;;
               esac
             done
-            [ "$pids" = ' ' ] || kill -TERM $pids 2>/dev/null
+            rounds=0
+            while [ "$pids" != ' ' ] && [ $rounds -lt 20 ]; do
+              left=' '
+              for pid in $pids; do kill -TERM "$pid" 2>/dev/null && left="$left$pid "; done
+              pids=$left rounds=$((rounds + 1))
+              sleep 1
+            done
             """;
 
     private final Process shell;

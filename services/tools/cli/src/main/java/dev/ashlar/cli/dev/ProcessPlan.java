@@ -28,8 +28,7 @@ public final class ProcessPlan {
     private static ProcessSpec process(DevOptions options, Service service, int ordinal, List<String> program) {
         ClusterPlan cluster = options.plan();
         Map<String, String> environment = cluster.environment(service, ordinal);
-        // They are all told to stop together, and none of them comes back.
-        environment.put("ASHLAR_STOP_TIMEOUT_MS", "0");
+
         if (service == Service.STORE) {
             // By default a store takes its share of the container; here they are several in one.
             environment.put("ASHLAR_BLOCK_CACHE_BYTES", Integer.toString(ROCKSDB_BYTES));

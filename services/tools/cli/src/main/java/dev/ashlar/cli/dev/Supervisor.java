@@ -25,11 +25,14 @@ import dev.ashlar.launch.Service;
  *   <li>Then sleeps until a process dies; says so with the last lines of its log, and starts it again when
  *       {@link RestartPolicy} says so.
  *   <li>{@link #stop}, from any thread, ends it: SIGTERM to the stores, then to the coordinators, so that stores can
- *       hand over and report to the end; who has not ended {@value #STOP_SECONDS_MAX} s later is killed.
+ *       hand over and report to the end. The signal is repeated, which ends the wait of the safe stop. Who has not ended {@value #STOP_SECONDS_MAX} s later is killed.
  * </ol>
  */
 public final class Supervisor {
     private static final int PROBE_MS = 300;
+    /** Exit value of a process that SIGTERM has ended. */
+    private static final int SIGTERM = 143;
+
     private static final int STOP_SECONDS_MAX = 20;
     private static final int LOG_LINES_SHOWN = 12;
     private static final Duration SLOW_START = Duration.ofSeconds(60);
@@ -107,6 +110,12 @@ public final class Supervisor {
         Process process = child.process();
         guard.drop(process.pid());
         ProcessSpec spec = child.spec();
+        if (everReady && (process.exitValue() == 0 || process.exitValue() == SIGTERM)) {
+            child.stopped();
+            out.println(spec.name() + " (pid " + process.pid() + ") has stopped as planned");
+            startAgain(child, RestartPolicy.FRESH);
+            return;
+        }
         RestartPolicy policy = child.died();
         out.println(spec.name() + " (pid " + process.pid() + ") died: " + cause(process.exitValue()) + ". From "
                 + spec.log() + ":");
@@ -117,7 +126,12 @@ public final class Supervisor {
                     spec.name() + " died " + policy.quickDeaths() + " times in a row while the cluster was starting; "
                             + spec.log() + " says why.");
         }
-        out.println("starting " + spec.name() + " again in " + policy.pause().toSeconds() + " s");
+        startAgain(child, policy);
+    }
+
+    private void startAgain(Child child, RestartPolicy policy) {
+        out.println("starting " + child.spec().name() + " again in "
+                + policy.pause().toSeconds() + " s");
         starts.add(new Start(System.nanoTime() + policy.pause().toNanos(), child));
     }
 
@@ -128,7 +142,7 @@ public final class Supervisor {
             case 134 -> "aborted (SIGABRT)";
             case 137 -> "killed (SIGKILL)";
             case 139 -> "crashed (SIGSEGV)";
-            case 143 -> "stopped (SIGTERM)";
+            case SIGTERM -> "stopped (SIGTERM)";
             default -> "exit code " + exitValue;
         };
     }
@@ -202,10 +216,17 @@ public final class Supervisor {
         List<Child> living = children.stream()
                 .filter(c -> c.spec().service() == service && c.alive())
                 .toList();
-        living.forEach(child -> child.process().destroy());
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(STOP_SECONDS_MAX);
+        for (List<Child> left = living;
+                !left.isEmpty()
+                        && deadlineNanos - System.nanoTime() > 0
+                        && !Thread.currentThread().isInterrupted();
+                left = left.stream().filter(Child::alive).toList()) {
+            left.forEach(child -> child.process().destroy());
+            awaitEnd(left.getFirst(), PROBE_MS);
+        }
         for (Child child : living) {
-            if (!ended(child, deadlineNanos - System.nanoTime())) {
+            if (child.alive()) {
                 out.println("  " + child.spec().name() + " did not stop within " + STOP_SECONDS_MAX + " s: killed");
                 child.process().destroyForcibly();
                 child.process().onExit().join();
@@ -217,12 +238,11 @@ public final class Supervisor {
         }
     }
 
-    private static boolean ended(Child child, long nanos) {
+    private static void awaitEnd(Child child, long ms) {
         try {
-            return child.process().waitFor(nanos, TimeUnit.NANOSECONDS);
+            var unused = child.process().waitFor(ms, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return false;
         }
     }
 }

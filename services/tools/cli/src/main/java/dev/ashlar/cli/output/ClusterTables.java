@@ -8,9 +8,11 @@ import java.util.Locale;
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.cluster.StoreState;
 
 /**
  * The answer of {@code GET /v1/cluster} as three tables: shards × stores, stores, coordinators, and the problems below,
@@ -24,10 +26,8 @@ public final class ClusterTables {
         ClusterView view = Health.complete(answered);
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
-        out.println(
-                "cluster " + text(view.clusterId()) + "   health " + colors.state(text(view.health())) + "   map epoch "
-                        + view.mapEpoch() + "   as seen by " + text(view.source())
-                        + (view.authoritative() ? " (coordinator leader)" : ""));
+        out.println("cluster " + text(view.clusterId()) + "   health " + colors.state(text(view.health()))
+                + "   map epoch " + view.mapEpoch() + "   " + source(view));
         List<StoreInfo> stores = list(view.stores());
         if (!list(view.shards()).isEmpty()) {
             out.println();
@@ -39,7 +39,7 @@ public final class ClusterTables {
         }
         if (!list(view.coordinators()).isEmpty()) {
             out.println();
-            coordinators(list(view.coordinators())).print(out);
+            coordinators(list(view.coordinators()), colors).print(out);
         }
         if (!keyspaces.isEmpty()) {
             out.println();
@@ -50,6 +50,39 @@ public final class ClusterTables {
             out.println("problems:");
             list(view.problems()).forEach(problem -> out.println("  - " + ValuePreview.printable(problem)));
         }
+    }
+
+    static String source(ClusterView view) {
+        return "as seen by " + text(view.source()) + (view.authoritative() ? " (coordinator leader)" : "");
+    }
+
+    /** The phase of a store, and behind it what an operator has ordered. */
+    static String state(StoreInfo store, Colors colors) {
+        Phase phase = Phase.of(store.phase());
+        String text = colors.state(phase.text());
+        return switch (StoreState.of(store.state())) {
+            case LOST -> colors.state("lost");
+            case DECOMMISSIONING -> text + ", " + colors.notice("decommissioning");
+            // A store also reports itself as draining while it stops.
+            case DRAINING ->
+                phase == Phase.STOPPING || phase == Phase.DOWN
+                        ? text
+                        : text + ", " + colors.notice(store.leaders() == 0 ? "drained" : "draining");
+            case UP, DOWN, UNKNOWN -> text;
+        };
+    }
+
+    static String state(CoordinatorInfo coordinator, Colors colors) {
+        return colors.state(Phase.of(coordinator.phase()).text());
+    }
+
+    /** A store of an earlier version knows only the address of the coordinator that leads. */
+    static String name(CoordinatorInfo coordinator) {
+        return text(coordinator.name().isEmpty() ? coordinator.httpAddress() : coordinator.name());
+    }
+
+    static String role(CoordinatorInfo coordinator) {
+        return Phase.of(coordinator.phase()) == Phase.DOWN ? "-" : coordinator.leader() ? "leader" : "follower";
     }
 
     private static Table shards(List<ShardInfo> shards, List<StoreInfo> stores, Colors colors) {
@@ -80,7 +113,7 @@ public final class ClusterTables {
     static String role(ShardInfo shard, StoreInfo store) {
         for (ReplicaInfo replica : list(shard.replicas())) {
             if ((store.name() + "." + store.diskId()).equals(replica.store())) {
-                if ("down".equals(store.state()) || "lost".equals(store.state())) {
+                if (Phase.of(store.phase()) == Phase.DOWN) {
                     return "!";
                 }
                 if ("learner".equals(replica.kind())) {
@@ -98,7 +131,7 @@ public final class ClusterTables {
         for (StoreInfo store : stores) {
             table.row(
                     text(store.name()),
-                    colors.state(text(store.state())),
+                    state(store, colors),
                     text(store.zone()),
                     text(store.version()),
                     Integer.toString(store.leaders()),
@@ -111,13 +144,14 @@ public final class ClusterTables {
         return table;
     }
 
-    private static Table coordinators(List<CoordinatorInfo> coordinators) {
-        Table table = new Table("COORDINATOR", "ROLE", "API");
+    private static Table coordinators(List<CoordinatorInfo> coordinators, Colors colors) {
+        Table table = new Table("COORDINATOR", "STATE", "VERSION", "ROLE", "API");
         for (CoordinatorInfo coordinator : coordinators) {
             table.row(
-                    // A store of an earlier version knows only the address of the one that leads.
-                    text(coordinator.name().isEmpty() ? coordinator.httpAddress() : coordinator.name()),
-                    coordinator.silent() ? "does not answer" : coordinator.leader() ? "leader" : "follower",
+                    name(coordinator),
+                    state(coordinator, colors),
+                    text(coordinator.version()),
+                    role(coordinator),
                     text(coordinator.httpAddress()));
         }
         return table;
@@ -127,7 +161,7 @@ public final class ClusterTables {
         return ms < 10_000 ? String.format(Locale.ROOT, "%.1f s ago", ms / 1000.0) : ms / 1000 + " s ago";
     }
 
-    private static String text(String value) {
+    static String text(String value) {
         return value == null || value.isBlank() ? "-" : ValuePreview.printable(value);
     }
 

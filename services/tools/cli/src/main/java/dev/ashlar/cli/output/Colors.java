@@ -1,5 +1,7 @@
 package dev.ashlar.cli.output;
 
+import java.util.List;
+
 import dev.ashlar.cli.Terminal;
 
 /**
@@ -10,6 +12,9 @@ final class Colors {
     private static final String RED = "31";
     private static final String GREEN = "32";
     private static final String YELLOW = "33";
+
+    /** Blue, magenta and cyan. */
+    private static final List<String> VERSIONS = List.of("34", "35", "36");
 
     private final boolean on;
 
@@ -23,14 +28,24 @@ final class Colors {
                 && !terminal.variable("TERM", "").equals("dumb"));
     }
 
-    /** The state of a store, or the health of a cluster. */
+    /** The state of a process, or the health of a cluster. */
     String state(String word) {
         return switch (word) {
             case "down", "lost", "unavailable" -> paint(RED, word);
-            case "degraded", "draining", "decommissioning" -> paint(YELLOW, word);
+            case "degraded", "starting", "catching up", "waiting to stop", "stopping" -> paint(YELLOW, word);
             case "ok" -> paint(GREEN, word);
             default -> word;
         };
+    }
+
+    /** What passes by itself. */
+    String notice(String text) {
+        return paint(YELLOW, text);
+    }
+
+    /** What belongs to the n-th version of a timeline. */
+    String version(int n, String text) {
+        return paint(VERSIONS.get(n % VERSIONS.size()), text);
     }
 
     /** What somebody has to look after. */

@@ -39,8 +39,14 @@ public final class Table {
      * together.
      */
     public void print(PrintStream out) {
+        lines().forEach(out::println);
+    }
+
+    /** Takes the rows that {@link #print} would print. */
+    List<String> lines() {
+        List<String> lines = new ArrayList<>();
         if (rows.size() == 1) {
-            return;
+            return lines;
         }
         for (List<String> row : rows) {
             for (int c = 0; c < widths.length; c++) {
@@ -52,9 +58,10 @@ public final class Table {
             for (int c = 0; c < widths.length; c++) {
                 line.append(row.get(c)).append(" ".repeat(widths[c] - Colors.width(row.get(c)) + 2));
             }
-            out.println(line.toString().stripTrailing());
+            lines.add(line.toString().stripTrailing());
         }
         printed = true;
         rows.subList(1, rows.size()).clear();
+        return lines;
     }
 }

@@ -78,6 +78,14 @@ class LocalClusterLifeTest {
                     .contains("store-1 (pid " + victim + ") died: killed (SIGKILL)")
                     .contains("starting store-1")
                     .contains("starting store-1 again in 1 s");
+            long planned = pid("store-0");
+            ProcessHandle.of(planned).orElseThrow().destroy();
+            await().atMost(Duration.ofSeconds(60))
+                    .ignoreException(NumberFormatException.class)
+                    .until(() -> pid("store-0") != planned);
+            assertThat(printed.toString(StandardCharsets.UTF_8))
+                    .contains("store-0 (pid " + planned + ") has stopped as planned");
+            assertThat(plan).noneMatch(spec -> spec.environment().containsKey("ASHLAR_STOP_TIMEOUT_MS"));
             pids = List.of(pid("store-0"), pid("store-1"), pid("coordinator-0"));
             assertThat(directory.survivors()).hasSize(3);
             supervisor.stop();

@@ -1,0 +1,73 @@
+// The live view: version, role and state of every process, the timeline, and the newest events of processes.
+import { el, table } from './dom.js';
+import { isCrash, timelineChart } from './timeline.js';
+import { phaseOf, rate, showView, stateOf, words } from './view.js';
+
+const EVENTS_SHOWN = 12;
+/** The classes v0, v1, … of the style sheet. */
+const VERSION_COLORS = 4;
+/** Versions in the order in which this page saw them, so that each keeps its color. */
+const versions = [];
+
+function versionClass(version) {
+  if (!versions.includes(version)) versions.push(version);
+  return `v${versions.indexOf(version) % VERSION_COLORS}`;
+}
+
+export function showLive(part) {
+  showView(part, sections, { timeline: true });
+}
+
+function sections(view, problems) {
+  const timeline = { samples: [], changes: [], events: [], ...view.timeline };
+  timeline.changes.forEach(change => versionClass(change.version));
+  const names = [...new Set([...view.stores, ...view.coordinators].map(process => process.name))];
+  return [
+    group('Stores', view.stores, store => [storeRole(store), figures(store)]),
+    group('Coordinators', view.coordinators, coordinator => [coordinator.leader ? 'leader' : 'follower']),
+    el('h2', {}, 'Timeline'),
+    timeline.samples.length ? timelineChart(timeline, names, versionClass)
+      : el('p', { className: 'soft' }, 'No timeline: it comes from the leading coordinator, if that is newer than 0.1.0.'),
+    // Below the timeline, which would otherwise move with every problem.
+    problems,
+    el('h2', {}, 'Starts and stops'),
+    timeline.events.length ? table(['Time', 'Process', 'Event', 'Reason'], timeline.events.slice(-EVENTS_SHOWN).toReversed().map(eventRow))
+      : el('p', { className: 'soft' }, 'None in the last 15 minutes.'),
+  ];
+}
+
+function group(title, processes, details) {
+  const present = processes.filter(process => process.state !== 'lost');
+  const serving = present.filter(process => phaseOf(process) === 'serving').length;
+  const byVersion = [...new Set(present.map(process => process.version).filter(Boolean))]
+    .map(version => `${present.filter(process => process.version === version).length} on ${version}`);
+  return el('div', {},
+    el('h2', {}, title, el('span', { className: 'soft' }, [`${serving} of ${present.length} serving`, ...byVersion].join(' · '))),
+    el('div', { className: 'processes' }, ...processes.map(process => card(process, details))));
+}
+
+function card(process, details) {
+  const phase = phaseOf(process);
+  return el('article', { className: `process ${phase}` },
+    el('h3', {}, process.name, process.version ? el('span', { className: `version ${versionClass(process.version)}` }, process.version) : ''),
+    el('p', {}, stateOf(process)),
+    el('p', { className: 'soft' }, process.phase_reason || (phase === 'down' ? '' : details(process).filter(Boolean).join(' · '))));
+}
+
+function storeRole(store) {
+  if (!store.leaders) return store.replicas ? 'follower' : 'spare';
+  return store.replicas === 1 ? 'leader' : `leads ${store.leaders} of ${store.replicas}`;
+}
+
+function figures({ load, lag_entries: lag, last_seen_ms_ago: seen }) {
+  if (!load || seen < 0) return '';
+  return [`${rate(load.reads_per_s + load.writes_per_s)} requests/s`, load.failed_per_s && `${rate(load.failed_per_s)} failed/s`,
+    load.p99_ms && `p99 ${load.p99_ms} ms`, lag && `${rate(lag)} entries behind`].filter(Boolean).join(' · ');
+}
+
+const eventRow = event => [
+  el('time', {}, new Date(event.at_ms).toLocaleTimeString()),
+  event.subject.replace(/\.[0-9a-f]{16}$/, ''),
+  el('span', { className: isCrash(event) ? 'state down' : '' }, words(event.kind.replace(/^(store|coordinator)_/, ''))),
+  event.reason,
+];

@@ -1,0 +1,71 @@
+// The view of the cluster, asked for every second, and the words for the state of a process.
+import { json } from './api.js';
+import { byId, el, redraw } from './dom.js';
+
+const LOOK_EVERY_MS = 1000;
+/** The page that shows the view: its element, how it is drawn, and whether it needs the timeline. */
+let page = null;
+let seen = null;
+/** When the last response came, if the request after it failed. */
+let staleSince = null;
+
+/** Asks for the view as long as the page is open and waits for no token, and shows its health in the title. */
+export async function watchCluster() {
+  for (;;) {
+    if (!document.hidden && byId('login').hidden) await look();
+    await new Promise(done => setTimeout(done, LOOK_EVERY_MS));
+  }
+}
+
+async function look() {
+  const health = byId('health');
+  try {
+    const view = await json(page?.timeline && page.part.isConnected ? '/v1/cluster?timeline=true' : '/v1/cluster');
+    // A coordinator of another version may leave out what this page knows.
+    seen = { problems: [], stores: [], shards: [], coordinators: [], ...view, at: new Date() };
+    staleSince = null;
+    health.textContent = seen.health;
+    health.className = `pill ${seen.health}`;
+  } catch (refused) {
+    staleSince = seen?.at;
+    health.textContent = refused.status === 401 ? 'token?' : 'no answer';
+    health.className = 'pill unavailable';
+  }
+  draw();
+}
+
+function draw() {
+  if (!seen || !page?.part.isConnected) return;
+  const stale = staleSince ? [`The coordinator does not respond. This is the state at ${staleSince.toLocaleTimeString()}.`] : [];
+  const problems = [...stale, ...seen.problems];
+  page.part.classList.toggle('stale', stale.length > 0);
+  redraw(page.part, ...page.sections(seen,
+    el('ul', { className: 'problems', hidden: !problems.length }, ...problems.map(problem => el('li', {}, problem)))));
+}
+
+/** Draws `sections(view, problems)` into `part` now and after every response, until another page is shown. */
+export function showView(part, sections, { timeline = false } = {}) {
+  page = { part, sections, timeline };
+  draw();
+  if (timeline && byId('login').hidden) look();
+}
+
+/** The phase of a store or coordinator. A coordinator of version 0.1.0 reports none. */
+export const phaseOf = process => process.phase
+  ?? (process.silent || process.state === 'down' || process.state === 'lost' ? 'down' : 'serving');
+
+export const words = word => word.replaceAll('_', ' ');
+
+/** The phase of a process, and behind it what an operator has ordered, and its alarms. */
+export function stateOf(process) {
+  const phase = phaseOf(process);
+  // A store also reports itself as draining while it stops.
+  const drains = process.state === 'draining' && phase !== 'stopping' && phase !== 'down';
+  const ordered = drains ? (process.leaders ? 'draining' : 'drained') : process.state === 'decommissioning' ? process.state : '';
+  return el('span', { title: process.phase_reason ?? '' },
+    el('span', { className: `state ${phase}` }, process.state === 'lost' ? 'lost' : words(phase)),
+    ordered ? el('span', { className: 'state draining' }, `, ${ordered}`) : '',
+    ...(process.alarms ?? []).map(alarm => el('span', { className: 'state down' }, ` ${alarm}`)));
+}
+
+export const rate = perSecond => (perSecond ?? 0).toLocaleString('en', { maximumFractionDigits: 1 });

@@ -1,0 +1,160 @@
+package dev.ashlar.cli.command;
+
+import java.io.PrintStream;
+import java.net.URI;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.Session;
+import dev.ashlar.cli.Terminal;
+import dev.ashlar.cli.output.ClusterJson;
+import dev.ashlar.cli.output.LiveFrame;
+import dev.ashlar.cli.output.OutputFormat;
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.error.UnreachableException;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.cluster.ClusterView;
+import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.StoreInfo;
+
+/**
+ * {@code ashlar status --watch}: asks every second, and outlasts servers that restart. A terminal is redrawn in place.
+ * Any other output gets a frame when more than the figures has changed, or after {@link #REPEAT_NANOS}; a line
+ * {@value #END_OF_FRAME} ends each frame.
+ */
+final class StatusWatch {
+    private static final String END_OF_FRAME = "---";
+    private static final long PAUSE_MS = 1_000;
+    /** Longer than a store waits for the leading coordinator before it responds with its own view. */
+    private static final long TIMEOUT_MS = 3_000;
+
+    private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final String CSI = "\u001b[";
+
+    private final Session session;
+    private final Terminal terminal;
+    private final boolean redraws;
+    /** The servers to ask, the one that responded last first. */
+    private List<URI> servers;
+
+    private boolean responded;
+    private long shown;
+    private String shownGist = "";
+    private long shownNanos;
+
+    StatusWatch(Session session) {
+        this.session = session;
+        this.terminal = session.terminal();
+        this.redraws = terminal.interactive() && !terminal.variable("TERM", "").equals("dumb");
+        this.servers = session.endpoints();
+    }
+
+    /** Shows this many frames. The exit code tells whether a server responded for the last one. */
+    ExitCode run(long frames) throws InterruptedException {
+        terminal.endWithReader();
+        while (true) {
+            look(frames == 1);
+            terminal.out().flush();
+            terminal.endUnread();
+            if (shown >= frames) {
+                return responded ? ExitCode.OK : ExitCode.UNREACHABLE;
+            }
+            Thread.sleep(PAUSE_MS);
+        }
+    }
+
+    private void look(boolean once) throws InterruptedException {
+        boolean json = session.output() == OutputFormat.json;
+        try (ApiClient client = session.servers(servers, TIMEOUT_MS)) {
+            Answer answer = client.ask(Call.get("/v1/cluster?timeline=true"));
+            JsonValue body = JsonValue.of(answer);
+            ClusterView view = ClusterJson.view(body);
+            responded = true;
+            servers = Stream.of(List.of(answer.from()), session.endpoints(), alternatives(view, session.endpoints()))
+                    .flatMap(List::stream)
+                    .distinct()
+                    .toList();
+            if (json) {
+                terminal.out().println(body);
+                shown++;
+            } else {
+                show(LiveFrame.of(view, Instant.now(), ZoneId.systemDefault(), terminal), once);
+            }
+        } catch (AshlarException failed) {
+            if (!mayPass(failed)) {
+                throw failed;
+            }
+            responded = false;
+            if (json) {
+                terminal.err().println("ashlar: " + failed.getMessage());
+                shown++;
+            } else {
+                show(LiveFrame.unreachable(failed.getMessage(), Instant.now(), ZoneId.systemDefault(), terminal), once);
+            }
+        }
+    }
+
+    /** Whether a later request may succeed as it is: not so with a wrong token or an unknown CA. */
+    private static boolean mayPass(AshlarException failed) {
+        return failed instanceof UnreachableException nobody
+                ? !nobody.untrusted()
+                : failed.status() == 429 || failed.status() >= 500;
+    }
+
+    /**
+     * The other processes of the cluster, to be asked while the named ones restart. None unless an endpoint is an
+     * address that the cluster itself names: behind a Service or a forwarded port, its addresses lead nowhere.
+     */
+    static List<URI> alternatives(ClusterView view, List<URI> endpoints) {
+        List<String> addresses = Stream.concat(
+                        view.stores().stream().map(StoreInfo::httpAddress),
+                        view.coordinators().stream().map(CoordinatorInfo::httpAddress))
+                .filter(address -> address.matches("[A-Za-z0-9][A-Za-z0-9.-]*:\\d{1,5}"))
+                .toList();
+        return endpoints.stream()
+                .filter(endpoint ->
+                        addresses.contains(endpoint.getAuthority().replaceFirst("^localhost:", "127.0.0.1:")))
+                .limit(1)
+                .flatMap(endpoint ->
+                        addresses.stream().map(address -> URI.create(endpoint.getScheme() + "://" + address)))
+                .toList();
+    }
+
+    private void show(LiveFrame frame, boolean once) {
+        PrintStream out = terminal.out();
+        if (once) {
+            frame.lines().forEach(out::println);
+        } else if (redraws) {
+            out.print(screen(frame.lines()));
+        } else if (!frame.gist().equals(shownGist) || System.nanoTime() - shownNanos >= REPEAT_NANOS) {
+            out.println(String.join("\n", frame.lines()) + "\n" + END_OF_FRAME);
+        } else {
+            return;
+        }
+        shown++;
+        shownGist = frame.gist();
+        shownNanos = System.nanoTime();
+    }
+
+    /**
+     * Each line goes to its row, without wrapping, so a small window cuts the frame and does not scroll. The terminal is
+     * left as it was after each frame, which lets Ctrl-C end the command at any time.
+     */
+    private String screen(List<String> lines) {
+        StringBuilder screen = new StringBuilder(shown == 0 ? CSI + "2J" : "").append(CSI + "?7l");
+        for (int row = 1; row <= lines.size(); row++) {
+            screen.append(CSI).append(row).append(";1H" + CSI + "K").append(lines.get(row - 1));
+        }
+        return screen.append(CSI)
+                .append(lines.size() + 1)
+                .append(";1H" + CSI + "J" + CSI + "?7h")
+                .toString();
+    }
+}
