@@ -99,11 +99,22 @@ class StatusWatchTest {
         try (FakeStore other = new FakeStore().answers(200, ROLLOUT);
                 FakeStore named = new FakeStore()) {
             named.answers(200, """
-                    {"stores":[{"name":"a","http_address":"%s"},{"name":"b","http_address":"%s"}]}""".formatted(address(named), address(other))).refuses(503, "no_leader", "stopping");
+                    {"authoritative":true,"stores":[{"name":"a","http_address":"%s"},{"name":"b","http_address":"%s"}]}""".formatted(address(named), address(other))).refuses(503, "no_leader", "stopping");
 
             assertThat(Ran.ashlar("status", "-w", "--frames", "2", "-e", named.url())
                             .out())
                     .contains("waiting to stop");
+        }
+    }
+
+    @Test
+    void aStoreWithoutTheLeadersViewIsLeftForOneThatHasIt() {
+        try (FakeStore older = new FakeStore().answers(200, "{\"health\":\"ok\"}");
+                FakeStore newer = new FakeStore().answers(200, ROLLOUT)) {
+            Ran ran = Ran.ashlar("status", "-w", "--frames", "3", "-o", "json", "-e", older.url() + "," + newer.url());
+
+            assertThat(ran.out().lines()).hasSize(3);
+            assertThat(older.asked).hasSize(1);
         }
     }
 

@@ -4,6 +4,8 @@ import java.io.PrintStream;
 import java.net.URI;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -41,7 +43,7 @@ final class StatusWatch {
     private final Session session;
     private final Terminal terminal;
     private final boolean redraws;
-    /** The servers to ask, the one that responded last first. */
+    /** The servers to ask, in this order. */
     private List<URI> servers;
 
     private boolean responded;
@@ -77,10 +79,7 @@ final class StatusWatch {
             JsonValue body = JsonValue.of(answer);
             ClusterView view = ClusterJson.view(body);
             responded = true;
-            servers = Stream.of(List.of(answer.from()), session.endpoints(), alternatives(view, session.endpoints()))
-                    .flatMap(List::stream)
-                    .distinct()
-                    .toList();
+            servers = nextServers(view, answer.from());
             if (json) {
                 terminal.out().println(body);
                 shown++;
@@ -101,6 +100,16 @@ final class StatusWatch {
         }
     }
 
+    /** Stays with a server that has the leading coordinator's view, and otherwise goes on to the next one. */
+    private List<URI> nextServers(ClusterView view, URI last) {
+        List<URI> all = new ArrayList<>(
+                Stream.concat(session.endpoints().stream(), alternatives(view, session.endpoints()).stream())
+                        .distinct()
+                        .toList());
+        Collections.rotate(all, -all.indexOf(last) - (view.authoritative() ? 0 : 1));
+        return all;
+    }
+
     /** Whether a later request may succeed as it is: not so with a wrong token or an unknown CA. */
     private static boolean mayPass(AshlarException failed) {
         return failed instanceof UnreachableException nobody
@@ -112,7 +121,7 @@ final class StatusWatch {
      * The other processes of the cluster, to be asked while the named ones restart. None unless an endpoint is an
      * address that the cluster itself names: behind a Service or a forwarded port, its addresses lead nowhere.
      */
-    static List<URI> alternatives(ClusterView view, List<URI> endpoints) {
+    private static List<URI> alternatives(ClusterView view, List<URI> endpoints) {
         List<String> addresses = Stream.concat(
                         view.stores().stream().map(StoreInfo::httpAddress),
                         view.coordinators().stream().map(CoordinatorInfo::httpAddress))
