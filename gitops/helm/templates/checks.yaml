@@ -1,9 +1,6 @@
 {{- /* Combinations of values that values.schema.json cannot refuse with a clear message. */}}
 {{- $etcd := .Values.etcd | default dict }}
 {{- $tls := .Values.tls | default dict }}
-{{- if and .Release.IsInstall (not (has (.Values.coordinator.replicas | default 3 | int) (list 1 3 5))) }}
-{{- fail "coordinator.replicas must be 1, 3 or 5" }}
-{{- end }}
 {{- if and (or $etcd.keyspaces $etcd.clientCertificates) (not $etcd.enabled) }}
 {{- fail "etcd.keyspaces and etcd.clientCertificates need etcd.enabled=true" }}
 {{- end }}

@@ -71,6 +71,16 @@ class TokenCommandsTest {
         assertThat(tokens().get("odd").findValue("prefix").asText()).isEqualTo("a\"{\\:ü ");
     }
 
+    /** Release 0.1.0 has accepted this form. */
+    @Test
+    void prefixOfAnAdministratorIsIgnoredWithAWarning() throws Exception {
+        String printed = ok("make-tokens secret new:admin:app/ | sh");
+
+        assertThat(printed).contains("warning: the prefix in 'new:admin:app/' has no effect");
+        assertThat(tokens().get("new").get("grants")).hasToString("[{\"role\":\"admin\"}]");
+        assertThat(hashOf("new")).isEqualTo(sha256(tokenIn(printed, "new")));
+    }
+
     @Test
     void listShowsNamesAndGrants() throws Exception {
         assertThat(ok("make-tokens --list secret"))
@@ -128,7 +138,6 @@ class TokenCommandsTest {
         String before = read("secret/tokens.json");
         Map<String, String> reasons = Map.of(
                 "secret new:read alice:admin", "other grants",
-                "secret new:admin:app/", "takes no prefix",
                 "secret 'a\"b:read'", "a name is",
                 "secret new", "lacks a role",
                 "secret --remove alice", "before the folder",

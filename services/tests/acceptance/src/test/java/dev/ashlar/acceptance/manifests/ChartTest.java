@@ -131,6 +131,33 @@ class ChartTest {
     }
 
     @Test
+    void mistakesThatTheReleaseAcceptedRenderAsBeforeWithAWarning() throws Exception {
+        String values = "{name: x, image: {policy: x}, store: {replicas: 0, resource: {}}, coordinator: {replicas: 2}}";
+
+        Rendering rendered = helm(values);
+
+        assertThat(rendered.only("StatefulSet/store").at("/spec/replicas").asInt())
+                .isEqualTo(3);
+        assertThat(rendered.only("StatefulSet/coordinator").at("/spec/replicas").asInt())
+                .isEqualTo(2);
+        assertThat(notes(values))
+                .contains("no value name,", "no value image.policy,", "no value store.resource,")
+                .contains("store.replicas=0", "even number of coordinators");
+        assertThat(notes("{}")).contains("Ashlar starts").doesNotContain("WARNING");
+    }
+
+    /** What {@code helm install} prints. {@code helm template} leaves it out, so a copy of the chart has it as an object. */
+    private String notes(String values) throws Exception {
+        chart = directory.resolve("gitops/helm");
+        Files.writeString(chart.resolve("templates/notes.yaml"), """
+                kind: Notes
+                metadata: {name: notes}
+                text: {{ include (print .Template.BasePath "/NOTES.txt") . | toJson }}
+                """);
+        return helm(values).only("Notes").get("text").asText();
+    }
+
+    @Test
     void settingsKeepTheirDigitsAndReplaceThoseOfTheChart() throws Exception {
         JsonNode set = helm("""
                         coordinator:
@@ -182,9 +209,8 @@ class ChartTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {store: {resource: {}}}                                  | resource
-            {store: {replicas: 0}}                                   | replicas
-            {coordinator: {replicas: 2}}                             | 1, 3 or 5
+            {backup: {resource: {}}}                                 | resource
+            {store: {replicas: -1}}                                  | replicas
             {image: {tag: 1.10}}                                     | write it in quotes
             {store: {env: {ASHLAR_ETCD_PORT: 2379}}}                 | etcd.enabled=true
             {etcd: {keyspaces: {a: {}}}}                             | etcd.enabled=true
