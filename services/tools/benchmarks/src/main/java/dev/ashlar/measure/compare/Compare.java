@@ -48,7 +48,9 @@ public final class Compare implements Callable<Integer> {
             names = "--targets",
             split = ",",
             defaultValue = "native,jvm,etcd",
-            description = "native, jvm, released, upgraded or etcd; native-6 has six shards")
+            description =
+                    "native, jvm, released, upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards, and"
+                            + " native-gathered batches puts")
     List<String> targets;
 
     @Option(names = "--rounds", defaultValue = "2")
@@ -118,9 +120,16 @@ public final class Compare implements Callable<Integer> {
         generator.fill(target);
         if (burnInSeconds > 0) {
             for (Load load : loads) {
-                generator.run(target, load, 0, Math.ceilDiv(burnInSeconds, loads.size()));
+                run(generator, target, load, 0, Math.ceilDiv(burnInSeconds, loads.size()));
             }
         }
+    }
+
+    private Result run(GoLoadGenerator generator, Contestant target, Load load, int warmUp, int counted)
+            throws IOException, InterruptedException {
+        return target.target().needsJavaClient(load)
+                ? new JavaLoadGenerator(keys, valueBytes).run(target, load, warmUp, counted)
+                : generator.run(target, load, warmUp, counted);
     }
 
     private Report measure(GoLoadGenerator generator, List<Contestant> running, List<Load> loads)
@@ -129,7 +138,7 @@ public final class Compare implements Callable<Integer> {
         for (int round = 1; round <= rounds; round++) {
             for (Load load : loads) {
                 for (Contestant target : round % 2 == 1 ? running : running.reversed()) {
-                    Result result = generator.run(target, load, warmUpSeconds, seconds);
+                    Result result = run(generator, target, load, warmUpSeconds, seconds);
                     report.add(load, target.name(), result, target.residentBytes());
                     System.out.printf(
                             Locale.ROOT,

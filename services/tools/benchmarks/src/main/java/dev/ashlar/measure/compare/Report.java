@@ -16,13 +16,21 @@ final class Report {
     static final String ETCD = "etcd";
 
     private final List<String> targets;
-    private final List<String> ours;
+    /** The first of etcd's targets, by which the others are divided. */
+    private final String baseline;
+
+    private final List<String> others;
     private final Map<Load, Map<String, Result>> results = new LinkedHashMap<>();
     private final Map<String, Long> residentBytes = new LinkedHashMap<>();
 
     Report(List<String> targets) {
         this.targets = List.copyOf(targets);
-        this.ours = targets.stream().filter(target -> !target.equals(ETCD)).toList();
+        this.baseline = targets.stream()
+                .filter(target -> target.startsWith(ETCD))
+                .findFirst()
+                .orElse(ETCD);
+        this.others =
+                targets.stream().filter(target -> !target.equals(baseline)).toList();
     }
 
     /** Adds a round, with the resident memory at its end. */
@@ -31,9 +39,9 @@ final class Report {
         residentBytes.merge(target, resident, Math::max);
     }
 
-    /** Whether etcd and at least one cluster of stores were measured. */
+    /** Whether etcd and at least one other target were measured. */
     boolean compares() {
-        return targets.contains(ETCD) && !ours.isEmpty();
+        return targets.contains(baseline) && !others.isEmpty();
     }
 
     long failed() {
@@ -45,13 +53,13 @@ final class Report {
 
     /** Throughput, p99 and CPU per operation, divided by etcd's. */
     String ratios() {
-        List<String> head = new ArrayList<>(List.of("workload, clients", "etcd, ops/s"));
-        ours.forEach(target -> head.addAll(List.of(target + " ops/s", "p99", "CPU")));
+        List<String> head = new ArrayList<>(List.of("workload, clients", baseline + ", ops/s"));
+        others.forEach(target -> head.addAll(List.of(target + " ops/s", "p99", "CPU")));
         List<List<String>> rows = new ArrayList<>();
         results.forEach((load, row) -> {
-            Result etcd = row.get(ETCD);
+            Result etcd = row.get(baseline);
             List<String> cells = new ArrayList<>(List.of(load.label(), Numbers.whole(etcd.perSecond())));
-            for (String target : ours) {
+            for (String target : others) {
                 Result result = row.get(target);
                 cells.add(Numbers.times(result.perSecond() / etcd.perSecond()));
                 cells.add(Numbers.times(result.p99Millis() / etcd.p99Millis()));
@@ -70,8 +78,8 @@ final class Report {
 
     /** Throughput and CPU per operation in percent of etcd's. */
     String picture() {
-        List<String> series = new ArrayList<>(ours);
-        series.add(ETCD);
+        List<String> series = new ArrayList<>(others);
+        series.add(baseline);
         BarChart chart = new BarChart(series);
         chart.panel("Throughput, % of etcd's (more is better)");
         addGroups(chart, series, Result::perSecond);
@@ -85,7 +93,7 @@ final class Report {
                 load.label(),
                 series.stream()
                         .map(target ->
-                                100 * figure.applyAsDouble(row.get(target)) / figure.applyAsDouble(row.get(ETCD)))
+                                100 * figure.applyAsDouble(row.get(target)) / figure.applyAsDouble(row.get(baseline)))
                         .toList()));
     }
 }

@@ -38,6 +38,15 @@ class ReportTest {
     }
 
     @Test
+    void theFirstOfEtcdsTargetsIsTheBaseline() {
+        Report two = new Report(List.of("etcd-grpc-leader", "etcd-json"));
+        two.add(PUT, "etcd-grpc-leader", new Result(1, 1, 2_000, 0, 1, 1), 0);
+        two.add(PUT, "etcd-json", new Result(1, 1, 1_000, 0, 1, 1), 0);
+
+        assertThat(two.ratios()).contains("etcd-grpc-leader, ops/s | etcd-json ops/s", "0.50×");
+    }
+
+    @Test
     void nothingIsComparedWithoutBothSides() {
         assertThat(report.compares()).isTrue();
         assertThat(new Report(List.of("native", "jvm")).compares()).isFalse();

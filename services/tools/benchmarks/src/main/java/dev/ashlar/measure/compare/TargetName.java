@@ -1,0 +1,63 @@
+package dev.ashlar.measure.compare;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A parsed name of {@code --targets}.
+ *
+ * @param kind {@code etcd}, or the build of the stores
+ */
+record TargetName(String kind, int shards, Client client) {
+    /** The suffixes {@code -any} and {@code -etcd-api} of release 0.1.0 name what now holds for all targets. */
+    private static final Pattern STORES = Pattern.compile(
+            "(?<kind>jvm|ashlar|native|released|upgraded)(-(?<shards>\\d{1,3}))?(-etcd-api)?(-any|(?<gathered>-gathered))?");
+
+    /** How a target gets its load. */
+    enum Client {
+        /** etcd's Go client, spread over all servers. */
+        SPREAD,
+        /** The same client at the leader alone. */
+        LEADER,
+        /** Puts and gets go through etcd's JSON gateway. */
+        JSON,
+        /** Puts go to the leader in batches, as the Java client sends them. */
+        BATCHING
+    }
+
+    static TargetName parse(String name) {
+        return switch (name) {
+            case "etcd", "etcd-grpc" -> new TargetName(Report.ETCD, 1, Client.SPREAD);
+            case "etcd-grpc-leader" -> new TargetName(Report.ETCD, 1, Client.LEADER);
+            case "etcd-json" -> new TargetName(Report.ETCD, 1, Client.JSON);
+            default -> stores(name);
+        };
+    }
+
+    private static TargetName stores(String name) {
+        Matcher stores = STORES.matcher(name);
+        if (!stores.matches()) {
+            throw new IllegalArgumentException("there is no target '" + name + "'. Choose native, jvm, released,"
+                    + " upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards, and native-gathered"
+                    + " batches puts");
+        }
+        return new TargetName(
+                stores.group("kind"),
+                stores.group("shards") == null ? 1 : Integer.parseInt(stores.group("shards")),
+                stores.group("gathered") == null ? Client.SPREAD : Client.BATCHING);
+    }
+
+    boolean isEtcd() {
+        return kind.equals(Report.ETCD);
+    }
+
+    /** Whether a load needs a client that only the {@link JavaLoadGenerator} has. */
+    boolean needsJavaClient(Load load) {
+        String operation = load.forEtcd().workload();
+        return switch (client) {
+            case SPREAD, LEADER -> false;
+            case JSON -> operation.equals("put") || operation.equals("get");
+            case BATCHING -> operation.equals("put");
+        };
+    }
+}
