@@ -83,6 +83,11 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
                 : OptionalInt.empty();
     }
 
+    @Override
+    public boolean isUrgent(Request request) {
+        return request.message() instanceof LeaseKeepAliveRequest;
+    }
+
     private static boolean isShort(Request request) {
         return switch (request.message()) {
             case LeaseKeepAliveRequest _ -> true;

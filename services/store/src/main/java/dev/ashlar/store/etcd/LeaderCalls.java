@@ -15,7 +15,6 @@ import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceReport;
-import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.StatusRequest;
@@ -40,8 +39,6 @@ class LeaderCalls {
     private final LeaderWork work;
     private final ThisStore store;
     private final EtcdProtocol protocol;
-    /** A protocol has batches of its own. Those of keep-alives stay small, so they never wait behind large bodies. */
-    private final EtcdProtocol keepAlives;
 
     @Inject
     LeaderCalls(LeaderClient client, LeaderWork work, ThisStore store, StoreConfig config) {
@@ -49,7 +46,6 @@ class LeaderCalls {
         this.work = work;
         this.store = store;
         this.protocol = new EtcdProtocol(config.name());
-        this.keepAlives = new EtcdProtocol(config.name());
     }
 
     /** The encoded answer to a call of etcd's API. A follower serves reads of keys itself when it can. */
@@ -104,8 +100,7 @@ class LeaderCalls {
         BooleanSupplier isCancelled = request.message() instanceof DeleteRangeRequest
                 ? LeaderClient.NEVER_CANCELLED
                 : request.asker().isGone();
-        EtcdProtocol way = request.message() instanceof LeaseKeepAliveRequest ? keepAlives : protocol;
-        return client.send(way, Replicas.KEYSPACES, request, isCancelled).compose(result -> switch (result) {
+        return client.send(protocol, Replicas.KEYSPACES, request, isCancelled).compose(result -> switch (result) {
             case Result.Served<Future<byte[]>> served -> served.value();
             case Result.Failed<Future<byte[]>>(Failure failure) ->
                 Future.failedFuture(failure.etcdError().exception());

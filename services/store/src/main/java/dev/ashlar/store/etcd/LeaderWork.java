@@ -288,26 +288,18 @@ class LeaderWork {
         return answer.future().onComplete(done -> vertx.cancelTimer(deadline));
     }
 
-    /**
-     * Completes when the replica may serve a request. A serializable read needs no majority. A follower still catches up
-     * when it can, which takes a moment at most, so that a client usually reads its own writes as it does in etcd.
-     */
+    /** Completes when the replica may serve a request. */
     private Future<Void> freshEnough(Replica replica, int number, Message request) {
         if (!Work.isSerializable(request)) {
             return confirmed(replica);
         }
-        // A new leader may not have applied a revision or a keyspace that its predecessor has acknowledged.
-        BooleanSupplier hasRevision = () -> replica.kv()
-                .keyspaces()
-                .get(number)
-                .filter(keyspace -> keyspace.revision() >= Work.revisionNeeded(request))
-                .isPresent();
-        return replica.leads() && hasRevision.getAsBoolean()
-                ? Future.succeededFuture()
-                : confirmed(replica)
-                        .recover(behind -> hasRevision.getAsBoolean() && !replica.stopped()
-                                ? Future.succeededFuture()
-                                : Future.failedFuture(behind));
+        BooleanSupplier canServe = () -> !replica.stopped()
+                && replica.kv()
+                        .keyspaces()
+                        .get(number)
+                        .filter(keyspace -> keyspace.revision() >= Work.revisionNeeded(request))
+                        .isPresent();
+        return SerializableRead.ready(replica.leads(), canServe, () -> confirmed(replica));
     }
 
     private Future<Void> confirmed(Replica replica) {

@@ -28,7 +28,7 @@ public class LeaderClient {
     public static final BooleanSupplier NEVER_CANCELLED = () -> false;
 
     /** Reads have batches of their own: they need not wait for the log, and writes need not wait for them. */
-    private record Destination(Protocol<?, ?> protocol, int shard, boolean readsOnly) {}
+    private record Destination(Protocol<?, ?> protocol, int shard, boolean readsOnly, boolean isUrgent) {}
 
     private final Vertx vertx;
     private final Forwarder forwarder;
@@ -100,9 +100,11 @@ public class LeaderClient {
 
     @SuppressWarnings("unchecked") // The key holds the protocol, which fixes the types.
     private <Q, R> void forward(Call<Q, R> call) {
+        boolean isUrgent = !call.pending().isEmpty()
+                && call.protocol().isUrgent(call.pending().getFirst());
         Batcher<Q, R> batcher = (Batcher<Q, R>) batchers.get()
                 .computeIfAbsent(
-                        new Destination(call.protocol(), call.shard(), call.readsOnly()),
+                        new Destination(call.protocol(), call.shard(), call.readsOnly(), isUrgent),
                         _ -> new Batcher<>(
                                 vertx, forwarder, call.protocol(), call.shard(), nanoClock, messageSizes::record));
         batcher.add(call);

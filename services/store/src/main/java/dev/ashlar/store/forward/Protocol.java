@@ -65,6 +65,11 @@ public interface Protocol<Q, R> {
      */
     OptionalInt batchBytes(Q request);
 
+    /** Whether a request must not wait behind others. Such requests have batches of their own, which stay small. */
+    default boolean isUrgent(Q request) {
+        return false;
+    }
+
     /** Encodes requests. Those without {@link #batchBytes} come only with the others of the same call. */
     Message encode(int shard, List<Q> requests);
 

@@ -14,6 +14,7 @@ import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.etcd.proto.ForwardedAnswer;
 import dev.ashlar.etcd.proto.ForwardedAnswers;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.state.EtcdError;
@@ -41,6 +42,13 @@ class EtcdProtocolTest {
         assertThat(protocol.effect(PUT)).isEqualTo(Effect.WRITE);
         assertThat(protocol.effect(request(EtcdRoute.APPLY, KeyspaceCommand.getDefaultInstance())))
                 .isEqualTo(Effect.WRITE);
+    }
+
+    @Test
+    void onlyAKeepAliveIsUrgent() {
+        assertThat(protocol.isUrgent(request("LEASE_KEEP_ALIVE", LeaseKeepAliveRequest.getDefaultInstance())))
+                .isTrue();
+        assertThat(protocol.isUrgent(PUT)).isFalse();
     }
 
     @Test

@@ -89,6 +89,16 @@ class LeaderClientTest {
     }
 
     @Test
+    void aKeepAliveNeitherWaitsBehindOtherWritesNorSharesTheirMessage() {
+        fillWindow();
+        store.send("put");
+
+        store.send("keep-alive");
+
+        assertThat(sent.getLast().requests()).containsExactly("keep-alive");
+    }
+
+    @Test
     void aFullBatchLeavesAtOnce() {
         fillWindow();
 

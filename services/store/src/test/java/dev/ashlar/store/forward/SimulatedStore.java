@@ -29,7 +29,7 @@ import dev.ashlar.raft.Command;
 /**
  * A {@link LeaderClient} in virtual time, whose messages the test answers. A request is a name, and its beginning tells
  * its kind: {@code get}, {@code list} (a read that may take long), {@code once} (a write with an idempotency key),
- * {@code big}, or any other write.
+ * {@code big}, {@code keep-alive}, or any other write.
  */
 final class SimulatedStore implements Protocol<String, String> {
     static final String OK = "ok";
@@ -165,6 +165,11 @@ final class SimulatedStore implements Protocol<String, String> {
             return OptionalInt.empty();
         }
         return OptionalInt.of(request.startsWith("big") ? Batcher.SMALL_BYTES_MAX + 1 : request.length());
+    }
+
+    @Override
+    public boolean isUrgent(String request) {
+        return request.equals("keep-alive");
     }
 
     @Override
