@@ -142,7 +142,7 @@ public class AccessRoute {
 
     /**
      * Requests for keys that are meant to end soon. Those that wait for a change and batches that are streamed are not;
-     * they have bounds of their own. Each argument may be null.
+     * they have bounds of their own. A message with forwarded commands counts as one request. Each argument may be null.
      */
     static boolean isShort(String path, String query, String contentType) {
         if (path == null) {
@@ -150,6 +150,9 @@ public class AccessRoute {
         }
         if (path.startsWith("/v1/kv/")) {
             return !waits(query);
+        }
+        if (path.startsWith("/internal/")) {
+            return path.endsWith("/commands");
         }
         return path.startsWith("/v1/txn") || (path.startsWith("/v1/batch") && !Headers.isLines(contentType));
     }

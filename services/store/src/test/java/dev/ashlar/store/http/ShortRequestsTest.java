@@ -21,6 +21,8 @@ class ShortRequestsTest {
         assertThat(AccessRoute.isShort("/v1/kv/a", "await=30s", null))
                 .as("another parameter")
                 .isTrue();
+        assertThat(AccessRoute.isShort("/internal/v1/shards/0/commands", null, null))
+                .isTrue();
         assertThat(AccessRoute.isShort("/v1/txn", null, null)).isTrue();
         assertThat(AccessRoute.isShort("/v1/txn/", null, "application/json")).isTrue();
         assertThat(AccessRoute.isShort("/v1/batch", null, null)).isTrue();
@@ -40,8 +42,7 @@ class ShortRequestsTest {
                 .isFalse();
         assertThat(AccessRoute.isShort("/v1/watch", null, null)).isFalse();
         assertThat(AccessRoute.isShort("/v1/locks/a", null, null)).isFalse();
-        assertThat(AccessRoute.isShort("/internal/v1/shards/0/commands", null, null))
-                .isFalse();
+        assertThat(AccessRoute.isShort("/internal/v1/etcd/RANGE", null, null)).isFalse();
         assertThat(AccessRoute.isShort(null, null, null)).isFalse();
     }
 }

@@ -70,7 +70,7 @@ public final class Admission {
             } else {
                 routing.next();
             }
-        } else if (limit.tryBegin(request.headers().contains(peerHeader) && AccessFilter.isPeer(request))) {
+        } else if (limit.tryBegin(ofPeer || (request.headers().contains(peerHeader) && AccessFilter.isPeer(request)))) {
             long sinceNanos = System.nanoTime();
             memory.atEnd(() -> {
                 long now = System.nanoTime();

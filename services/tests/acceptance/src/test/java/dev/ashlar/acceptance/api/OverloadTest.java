@@ -95,6 +95,33 @@ class OverloadTest {
         assertThat(rssKiB() - before).as("growth of RSS in KiB").isLessThan(GROWTH_KIB_MAX);
     }
 
+    /** Other stores have admitted their requests once, so they may go to twice the limit. */
+    @Test
+    void forwardedWritesCountInTheLimitOfTheLeader() throws IOException {
+        byte[] unfinished = "POST /internal/v1/shards/0/commands HTTP/1.1\r\nHost: a\r\nContent-Length: 9\r\n\r\n"
+                .getBytes(StandardCharsets.US_ASCII);
+        List<ServerProcess> leader = List.of(store);
+        long limit = cluster.metric(leader, "ashlar_concurrency_limit");
+        List<Socket> peers = new ArrayList<>();
+        try {
+            while (peers.size() < 2 * limit) {
+                peers.add(connect());
+                peers.getLast().getOutputStream().write(unfinished);
+            }
+            cluster.await("all messages in flight", () -> cluster.metric(leader, "ashlar_concurrency") == 2 * limit);
+
+            peers.add(connect());
+            peers.getLast().getOutputStream().write(unfinished);
+
+            assertThat(head(peers.getLast().getInputStream())).startsWith("HTTP/1.1 429");
+        } finally {
+            for (Socket peer : peers) {
+                peer.close();
+            }
+        }
+        cluster.await("no request in flight", () -> cluster.metric(leader, "ashlar_concurrency") == 0);
+    }
+
     /**
      * Runs clients and counts the answers by status. Every client has its own connection and sends the next request
      * after the last answer.
