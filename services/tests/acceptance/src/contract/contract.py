@@ -27,7 +27,7 @@ import hooks
 import planted
 
 HERE = pathlib.Path(__file__).resolve().parent
-HOME = HERE.parents[3]
+HOME = HERE.parents[4]
 WORK = HOME / "target" / "contract"
 SHARDS = 6
 READY_S = 240
