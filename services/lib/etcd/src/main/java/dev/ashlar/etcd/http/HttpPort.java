@@ -13,7 +13,6 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
@@ -29,10 +28,8 @@ import dev.ashlar.common.memory.Budget;
  * of HTTP/2 is handed to an {@link Http2Connection}.
  */
 public final class HttpPort {
-    /** Names of Vert.x's handlers. */
+    /** Name of Vert.x's handler. */
     private static final String DECODER = "httpDecoder";
-
-    private static final String IDLE = "idle";
 
     private final HttpServerOptions options;
     private final Consumer<Exchange> handler;
@@ -96,13 +93,6 @@ public final class HttpPort {
                     authority -> Origin.of(address, Optional.ofNullable(base.sslSession()), authority),
                     budget,
                     handler);
-            if (pipeline.get(IDLE) != null) {
-                pipeline.remove(IDLE);
-                pipeline.addBefore(
-                        DECODER,
-                        IDLE,
-                        new IdleStateHandler(0, 0, options.getIdleTimeout(), options.getIdleTimeoutUnit()));
-            }
             pipeline.replace(DECODER, null, connection);
             connections.add(connection);
             var unused = pipeline.channel().closeFuture().addListener(closed -> connections.remove(connection));
