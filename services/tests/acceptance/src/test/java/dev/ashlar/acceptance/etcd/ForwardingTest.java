@@ -7,10 +7,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.AfterAll;
@@ -205,6 +207,37 @@ class ForwardingTest {
             allBut(store).forEach(ServerProcess::thaw);
             cluster.stores().forEach(cluster::awaitReady);
             cluster.awaitLeaders();
+        }
+    }
+
+    /** Regression: while its new replica was empty, a store forgot the named keyspaces, and their watches fell silent. */
+    @Test
+    void aWatchInANamedKeyspaceGoesOnWhileItsStoreGetsAReplica() {
+        // The new replica has to apply these before it learns of the keyspace.
+        IntStream.range(0, 20).forEach(i -> send(leader(), "PUT", "/v1/kv/ballast", "x".repeat(1_000_000)));
+        assertThat(AshlarCli.run(cluster, "keyspace", "create", "moving").exit())
+                .isZero();
+        HostClient team = new HostClient("moving");
+        ServerProcess leaving = follower();
+        ServerProcess spare = cluster.stores().stream()
+                .filter(store ->
+                        team.call(store, "maintenance/status", "{}").toString().contains("no replica"))
+                .findFirst()
+                .orElseThrow();
+
+        try (Stream<JsonNode> watch = team.stream(spare, "watch", "{\"create_request\":{\"key\":\"YQ==\"}}")) {
+            Iterator<JsonNode> responses = watch.iterator();
+            assertThat(responses.next().at("/result/created").asBoolean()).isTrue();
+            assertThat(AshlarCli.run(cluster, "decommission", leaving.name()).exit())
+                    .isZero();
+            cluster.await("the replica to move", () -> team.call(leaving, "maintenance/status", "{}")
+                    .toString()
+                    .contains("no replica"));
+            team.call(spare, "kv/put", "{\"key\":\"YQ==\"}");
+
+            assertThat(responses.next().at("/result/events/0/kv/key").asText()).isEqualTo("YQ==");
+        } finally {
+            assertThat(AshlarCli.run(cluster, "undrain", leaving.name()).exit()).isZero();
         }
     }
 
