@@ -860,6 +860,11 @@ paths:
                     type: array
                     items:
                       $ref: "#/components/schemas/Keyspace"
+                  problems:
+                    description: Declarations of keyspaces that cannot be read
+                    type: array
+                    items:
+                      type: string
         "400":
           $ref: "#/components/responses/invalid"
         "401":

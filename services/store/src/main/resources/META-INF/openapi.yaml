@@ -435,7 +435,7 @@ paths:
         '200':
           description: By their names
           content:
-            application/json: {schema: {type: object, required: [keyspaces], properties: {keyspaces: {type: array, items: {$ref: '#/components/schemas/Keyspace'}}}}}
+            application/json: {schema: {type: object, required: [keyspaces], properties: {keyspaces: {type: array, items: {$ref: '#/components/schemas/Keyspace'}}, problems: {description: Declarations of keyspaces that cannot be read, type: array, items: {type: string}}}}}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}

@@ -18,6 +18,7 @@ import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.membership.Membership;
@@ -25,7 +26,8 @@ import dev.ashlar.store.replica.Replica;
 
 /**
  * Keyspaces that a directory declares: one file for each, named like the keyspace, with its {@linkplain DeclaredLimits limits}. On Kubernetes a ConfigMap
- * is mounted there. The store that leads creates what is missing, and sets the limits. A file that goes deletes nothing.
+ * is mounted there. Every store validates the files, and the leader creates missing keyspaces and sets their limits.
+ * Removing a file deletes nothing.
  */
 @Singleton
 class DeclaredKeyspaces {
@@ -38,8 +40,10 @@ class DeclaredKeyspaces {
     private final LeaderCalls leader;
     private final EtcdBackends backends;
     private final Membership membership;
-    /** What was logged for each file, so that it is logged once. */
-    private final Map<String, String> complaints = new ConcurrentHashMap<>();
+    /** The last refused creation of each keyspace, so that it is logged once. */
+    private final Map<String, String> refusals = new ConcurrentHashMap<>();
+
+    private volatile Map<String, String> problems = Map.of();
 
     @Inject
     DeclaredKeyspaces(
@@ -58,12 +62,18 @@ class DeclaredKeyspaces {
     }
 
     void start() {
-        directory
-                .map(Path::of)
-                .ifPresent(declared -> vertx.setPeriodic(LOOK_EVERY_MS, timer -> work.leading()
-                        .ifPresent(replica -> vertx.executeBlocking(() -> read(declared), false)
-                                .onSuccess(limits -> apply(replica, limits))
-                                .onFailure(unreadable -> complain("", declared + " cannot be read: " + unreadable)))));
+        directory.map(Path::of).ifPresent(declared -> vertx.setPeriodic(LOOK_EVERY_MS, timer -> look(declared)));
+    }
+
+    /** Declarations that have no effect, with the reason, by keyspace name. The directory itself has the empty name. */
+    Map<String, String> problems() {
+        return problems;
+    }
+
+    private void look(Path declared) {
+        vertx.executeBlocking(() -> read(declared), false)
+                .onSuccess(this::apply)
+                .onFailure(unreadable -> publish(Map.of("", declared + " cannot be read: " + unreadable)));
     }
 
     /** The contents of the files by their names. */
@@ -82,38 +92,54 @@ class DeclaredKeyspaces {
         return files;
     }
 
-    private void apply(Replica replica, Map<String, String> files) {
-        Map<String, KeyspaceEntry> there = replica.kv().keyspaces().byName();
+    private void apply(Map<String, String> files) {
+        Map<String, String> found = new TreeMap<>();
+        Optional<Replica> leading = work.leading();
         files.forEach((name, text) -> {
             Optional<DeclaredLimits> limits = DeclaredLimits.of(text);
             if (!Keyspaces.isName(name) || backends.isOwn(name)) {
-                complain(name, "no keyspace can have the declared name " + name);
+                found.put(name, "no keyspace can have the declared name " + EtcdException.quoted(name));
             } else if (limits.isEmpty()) {
-                complain(
+                found.put(
                         name,
-                        "the declared keyspace " + name
-                                + " must have a quota such as 2GiB, a rate such as 500/s, or both");
-            } else if (!there.containsKey(name) || !limits.get().areThoseOf(there.get(name))) {
-                KeyspaceCreation creation = KeyspaceCreation.newBuilder()
-                        .setName(name)
-                        .setQuotaBytes(limits.get().quotaBytes())
-                        .setRequestsPerS(limits.get().requestsPerS())
-                        .build();
-                leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
-                        .onSuccess(created -> {
-                            LOG.infof("keyspace %s is there, as declared", name);
-                            membership.report(
-                                    new StoreEvent("keyspace_set", "as declared: " + KeyspaceAudit.words(creation)));
-                        })
-                        .onFailure(refused -> complain(
-                                name, "the declared keyspace " + name + " is not there: " + refused.getMessage()));
+                        "the declared keyspace " + name + " must have a quota such as 2GiB, a rate such as 500/s, or"
+                                + " both, not " + EtcdException.quoted(text) + "; the declaration is ignored");
+            } else {
+                leading.ifPresent(replica -> create(replica, name, limits.get()));
             }
         });
+        publish(found);
     }
 
-    private void complain(String file, String what) {
-        if (!what.equals(complaints.put(file, what))) {
-            LOG.warn(what);
+    private void publish(Map<String, String> found) {
+        found.forEach((name, problem) -> {
+            if (!problem.equals(problems.get(name))) {
+                LOG.warn(problem);
+            }
+        });
+        problems = found;
+    }
+
+    private void create(Replica replica, String name, DeclaredLimits limits) {
+        KeyspaceEntry existing = replica.kv().keyspaces().byName().get(name);
+        if (existing != null && limits.areThoseOf(existing)) {
+            return;
         }
+        KeyspaceCreation creation = KeyspaceCreation.newBuilder()
+                .setName(name)
+                .setQuotaBytes(limits.quotaBytes())
+                .setRequestsPerS(limits.requestsPerS())
+                .build();
+        leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
+                .onSuccess(created -> {
+                    LOG.infof("keyspace %s is there, as declared", name);
+                    membership.report(new StoreEvent("keyspace_set", "as declared: " + KeyspaceAudit.words(creation)));
+                })
+                .onFailure(refused -> {
+                    String refusal = "the declared keyspace " + name + " is not there: " + refused.getMessage();
+                    if (!refusal.equals(refusals.put(name, refusal))) {
+                        LOG.warn(refusal);
+                    }
+                });
     }
 }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
@@ -14,6 +15,7 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.LeaseRights;
+import dev.ashlar.etcd.access.Logins;
 import dev.ashlar.etcd.access.UserGrants;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
@@ -109,7 +111,7 @@ final class EtcdBackend implements Backend {
             return Future.failedFuture(guestRefusal(caller));
         }
         if (!permissions.areNeeded() || !LeaseRights.applyTo(request)) {
-            return leader.ask(number, method, request, asker(caller));
+            return askAs(caller, asker -> leader.ask(number, method, request, asker));
         }
         return Future.succeededFuture()
                 .compose(now -> LeaseRights.check(grants(caller), request, keys -> leaseKeys(keys, caller)))
@@ -146,11 +148,51 @@ final class EtcdBackend implements Backend {
 
     @Override
     public Future<RangeResponse> part(RangeRequest request, Caller caller) {
-        return leader.part(number, request, asker(caller));
+        return askAs(caller, asker -> leader.part(number, request, asker));
+    }
+
+    /** Whether the caller's certificate stands for one of etcd's users. A login by password takes precedence. */
+    private boolean isCertifiedUser(Caller caller) {
+        return !permissions.areNeeded()
+                && caller.token().isEmpty()
+                && !caller.certified().isEmpty();
+    }
+
+    /**
+     * Sends a request to the leader. The login for a certificate comes from the local replica, which may not have applied
+     * a new user yet. A refused request has changed nothing, so it is sent once more after the replica has caught up.
+     */
+    private <T> Future<T> askAs(Caller caller, Function<Asker, Future<T>> request) {
+        Future<T> first = request.apply(asker(caller));
+        if (!isCertifiedUser(caller)) {
+            return first;
+        }
+        return first.recover(failed -> !isRefusedLogin(failed)
+                ? Future.failedFuture(failed)
+                : caughtUp()
+                        .compose(revision -> request.apply(asker(caller)))
+                        .recover(again -> Future.failedFuture(isRefusedLogin(again) ? noSuchUser(caller) : again)));
+    }
+
+    private static boolean isRefusedLogin(Throwable failed) {
+        return failed instanceof EtcdException refused
+                && (refused.error() == EtcdError.USER_EMPTY || refused.error() == EtcdError.INVALID_TOKEN);
+    }
+
+    private EtcdException noSuchUser(Caller caller) {
+        return seen().isEmpty()
+                ? EtcdError.NO_REPLICA.exception()
+                : EtcdError.PERMISSION_DENIED.exception("The keyspace has no user "
+                        + EtcdException.quoted(caller.certified()) + ", which the client certificate names");
     }
 
     /** The renewed login of one of etcd's users; empty when the caller has none. */
     private String loginOf(Caller caller) {
+        if (isCertifiedUser(caller)) {
+            return seen().flatMap(keyspace ->
+                            Logins.ofCertificate(keyspace.auth(), caller.certified(), System.currentTimeMillis()))
+                    .orElse("");
+        }
         if (permissions.areNeeded() || caller.token().isEmpty()) {
             return "";
         }

@@ -119,9 +119,12 @@ public class EtcdPort {
     }
 
     private void askForCertificates(HttpServerOptions options, Path authorities) {
-        if (!access.isOn() || access.certificates().isEmpty()) {
-            throw new StartRefusedException("ASHLAR_ETCD_CLIENT_CA_FILE needs tokens, which say what a certificate"
-                    + " permits, and ASHLAR_TLS_DIR; set both, or leave it out");
+        if (access.certificates().isEmpty()) {
+            throw new StartRefusedException("ASHLAR_ETCD_CLIENT_CA_FILE needs TLS: set ASHLAR_TLS_DIR too");
+        }
+        if (!access.isOn()) {
+            LOG.warn("this cluster has no tokens, so client certificates name etcd's users. A keyspace is open to every"
+                    + " client until `etcdctl auth enable`, and the HTTP port stays open");
         }
         try {
             access.certificates().get().askClients(options, authorities);

@@ -68,7 +68,7 @@ class KeyspaceAudit {
         if (!access.isOn()) {
             // Each use renews a login, so the expiry in its token does not count.
             Optional<String> user = auth.flatMap(users -> Logins.userOf(users, caller.token(), 0));
-            return new Actor("", user.orElse(""), caller.address());
+            return new Actor("", user.orElse(caller.token().isEmpty() ? caller.certified() : ""), caller.address());
         }
         String name = caller.token().isEmpty()
                 ? caller.certified()

@@ -36,15 +36,22 @@ class KeyspacesRoute {
     private final AccessRoute access;
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
+    private final DeclaredKeyspaces declared;
 
     @Inject
     KeyspacesRoute(
-            LeaderCalls leader, EtcdBackends backends, AccessRoute access, RouteSupport calls, KeyspaceAudit audit) {
+            LeaderCalls leader,
+            EtcdBackends backends,
+            AccessRoute access,
+            RouteSupport calls,
+            KeyspaceAudit audit,
+            DeclaredKeyspaces declared) {
         this.access = access;
         this.leader = leader;
         this.backends = backends;
         this.calls = calls;
         this.audit = audit;
+        this.declared = declared;
     }
 
     void register(@Observes Router router) {
@@ -59,7 +66,14 @@ class KeyspacesRoute {
             report.getKeyspacesList().stream()
                     .filter(keyspace -> access.permits(request, new Permission.Keyspace(keyspace.getName())))
                     .forEach(keyspace -> keyspaces.add(json(keyspace)));
-            calls.json(request, 200, new JsonObject().put("keyspaces", keyspaces) + "\n");
+            JsonArray problems = new JsonArray();
+            declared.problems().forEach((name, problem) -> {
+                if (access.permits(request, new Permission.Keyspace(name))) {
+                    problems.add(problem);
+                }
+            });
+            calls.json(
+                    request, 200, new JsonObject().put("keyspaces", keyspaces).put("problems", problems) + "\n");
         });
     }
 

@@ -50,6 +50,23 @@ class KeyspaceTest {
     }
 
     @Test
+    void changingOneLimitKeepsTheOther() {
+        store.answers(200, "{\"keyspaces\":[{\"name\":\"team-a\",\"quota_bytes\":2048,\"requests_per_s\":500}]}");
+
+        ashlar("keyspace", "create", "team-a", "--rate", "100");
+        ashlar("keyspace", "create", "team-a", "--quota", "0");
+        ashlar("keyspace", "create", "team-b", "--rate", "100");
+
+        assertThat(store.asked)
+                .filteredOn(asked -> asked.method().equals("PUT"))
+                .extracting(FakeStore.Asked::uri)
+                .containsExactly(
+                        "/v1/keyspaces/team-a?quota_bytes=2048&requests_per_s=100",
+                        "/v1/keyspaces/team-a?quota_bytes=0&requests_per_s=500",
+                        "/v1/keyspaces/team-b?requests_per_s=100");
+    }
+
+    @Test
     void whatIsWrongIsSaidBeforeAnythingIsSent() {
         assertThat(ashlar("keyspace", "create", "team-a", "--quota", "2G").exit())
                 .isEqualTo(2);

@@ -50,6 +50,13 @@ public final class Logins {
         return token(auth, user, nowMs);
     }
 
+    /** A token for the user that a verified client certificate names; empty without that user, or without logins. */
+    public static Optional<String> ofCertificate(AuthRow auth, String commonName, long nowMs) {
+        return auth.getEnabled()
+                ? storedPassword(auth, commonName).map(exists -> token(auth, commonName, nowMs))
+                : Optional.empty();
+    }
+
     /** A new token for an existing user: {@code USER.END.SIGNATURE}. */
     static String token(AuthRow auth, String user, long nowMs) {
         String content = ENCODER.encodeToString(user.getBytes(StandardCharsets.UTF_8)) + "." + (nowMs + VALID_MS);

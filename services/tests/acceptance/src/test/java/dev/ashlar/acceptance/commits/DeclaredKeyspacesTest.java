@@ -33,7 +33,11 @@ class DeclaredKeyspacesTest {
 
         assertThat(keyspace("team-a", "4GiB")).isZero();
 
-        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-b=0\nteam-a=4GiB\n");
+        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-b=0\nteam-a=4GiB 500/s\n");
+        assertThat(keyspace("team-a", "", "100")).isZero();
+        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=4GiB 100/s\n");
+        assertThat(keyspace("team-a", "", "0")).isZero();
+        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=4GiB\n");
         assertThat(Files.readString(component.resolve("services.yaml")))
                 .containsOnlyOnce("name: team-a")
                 .containsOnlyOnce("name: team-b");
@@ -48,6 +52,14 @@ class DeclaredKeyspacesTest {
         assertThat(keyspace("team-a", "2GiB", "500/s")).isEqualTo(2);
 
         assertThat(Files.readString(component.resolve("quotas"))).isEqualTo(before);
+    }
+
+    @Test
+    void anUnreadableLimitIsNotDroppedSilently() throws Exception {
+        Files.writeString(component.resolve("quotas"), "\nteam-a=2GB\n", StandardOpenOption.APPEND);
+
+        assertThat(keyspace("team-a", "", "100")).isEqualTo(2);
+        assertThat(keyspace("team-a", "2GiB", "100")).isZero();
     }
 
     @Test

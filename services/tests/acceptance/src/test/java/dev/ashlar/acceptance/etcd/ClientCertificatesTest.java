@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.util.Map;
 import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A certificate of the clients' authority is a login for etcd's API, as the token with its common name. */
+/** A certificate of the clients' CA is a login for etcd's API, as the token or the user with its common name. */
 class ClientCertificatesTest {
     private static final String DONE = "revision";
     private static final String DENIED = "permission denied";
@@ -72,6 +73,55 @@ class ClientCertificatesTest {
         }
     }
 
+    /** The calls with which Kamaji sets up and removes a tenant. Each goes to another store than the one before. */
+    @Test
+    void withoutTokensACertificateNamesOneOfEtcdsUsers() throws Exception {
+        secrets = new Secrets(directory, Map.of());
+        try (LocalCluster cluster =
+                LocalCluster.start("certified-users", new ClusterSize(3, 1, 1), secrets.withCertificates(false))) {
+            Optional<Path> root = Optional.of(secrets.clients().resolve("root"));
+            Optional<Path> shop = Optional.of(Secrets.certificate(secrets.clients(), "shop"));
+            for (ServerProcess each : cluster.stores()) {
+                store = each;
+                cluster.await("the first put", () -> put(root, "first").contains(DONE));
+            }
+            String[][] setup = {
+                {"user/add", "{'name':'root','options':{'no_password':true}}"},
+                {"role/add", "{'name':'root'}"},
+                {"user/grant", "{'user':'root','role':'root'}"},
+                {"enable", "{}"},
+                {"role/add", "{'name':'shop'}"},
+                {"role/grant", "{'name':'shop','perm':{'permType':'READWRITE','key':'c2hvcC8=','range_end':'c2hvcDA='}}"
+                },
+                {"user/add", "{'name':'shop','options':{'no_password':true}}"},
+                {"user/grant", "{'user':'shop','role':'shop'}"}
+            };
+            for (int i = 0; i < setup.length; i++) {
+                store = cluster.stores().get(i % 3);
+                assertThat(call(root, "auth/" + setup[i][0], setup[i][1]))
+                        .as(setup[i][0])
+                        .contains("header");
+            }
+
+            for (ServerProcess each : cluster.stores()) {
+                store = each;
+                assertThat(put(shop, "shop/cart")).contains(DONE);
+                assertThat(call(shop, "kv/range", "{'key':'" + base64("shop/cart") + "'}"))
+                        .contains("kvs");
+                assertThat(call(shop, "kv/range", "{'key':'" + base64("first") + "','serializable':true}"))
+                        .contains(DENIED);
+                assertThat(put(shop, "other")).contains(DENIED);
+            }
+            assertThat(call(shop, "auth/user/list", "{}")).contains(DENIED);
+            assertThat(put(Optional.empty(), "shop/cart")).contains("user name is empty");
+            assertThat(call(Optional.empty(), "auth/authenticate", "{'name':'shop','password':''}"))
+                    .contains("authentication failed");
+
+            assertThat(call(root, "auth/user/delete", "{'name':'shop'}")).contains("header");
+            assertThat(put(shop, "shop/cart")).contains(DENIED, "no user 'shop'");
+        }
+    }
+
     private void believe(Path authority) throws IOException {
         Path copy = Files.copy(authority.resolve("ca.crt"), directory.resolve("copy"));
         Files.move(copy, secrets.clients().resolve("ca.crt"), StandardCopyOption.ATOMIC_MOVE);
@@ -79,8 +129,13 @@ class ClientCertificatesTest {
 
     /** The answer to a put on a new connection. */
     private String put(Optional<Path> certificate, String key) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + store.etcdPort() + "/v3/kv/put"))
-                .POST(BodyPublishers.ofString("{\"key\":\"" + base64(key) + "\"}"))
+        return call(certificate, "kv/put", "{'key':'" + base64(key) + "'}");
+    }
+
+    private String call(Optional<Path> certificate, String path, String json) {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("https://127.0.0.1:" + store.etcdPort() + "/v3/" + path))
+                .POST(BodyPublishers.ofString(json.replace('\'', '"')))
                 .build();
         try (HttpClient client = TlsFiles.client(TlsFiles.context(secrets.certs(), certificate))) {
             return client.send(request, BodyHandlers.ofString()).body();

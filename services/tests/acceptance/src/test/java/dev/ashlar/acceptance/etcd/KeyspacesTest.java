@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -13,10 +15,14 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
+import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.Settings;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -118,15 +124,24 @@ class KeyspacesTest {
 
             assertThat(refused).isGreaterThan(100);
             assertThat(run(etcd, "ls")).containsPattern("noisy .* 1/s ").containsPattern("team-a .* 5000/s ");
-            run(etcd, "create", "noisy");
+            run(etcd, "create", "noisy", "--quota", "1MiB");
+            assertThat(run(etcd, "ls")).containsPattern("noisy .* 1.0 MiB .* 1/s ");
+            run(etcd, "create", "noisy", "--rate", "0");
             etcd.cluster().await("the default rate", () -> noisy.call(store, "kv/range", ALL)
                     .has("header"));
         }
     }
 
     @Test
-    void operatorsSeeWhichKeyspaceIsFull() throws Exception {
-        try (EtcdCluster etcd = EtcdCluster.start("keyspace-full", 1).finalized()) {
+    void operatorsSeeWhichKeyspaceIsFull(@TempDir Path declared) throws Exception {
+        Settings settings = (name, environment) -> {
+            EtcdCluster.SETTINGS.apply(name, environment);
+            if (name.startsWith("store-")) {
+                environment.put("ASHLAR_KEYSPACES_DIR", declared.toString());
+            }
+        };
+        LocalCluster cluster = LocalCluster.start("keyspace-full", new ClusterSize(1, 1, 1), settings);
+        try (EtcdCluster etcd = new EtcdCluster(cluster, "").finalized()) {
             ServerProcess store = etcd.cluster().stores().getFirst();
             run(etcd, "create", "team-a", "--quota", "1KiB");
             run(etcd, "create", "team-b", "--quota", "1MiB");
@@ -151,6 +166,17 @@ class KeyspacesTest {
                             "\nashlar_keyspace_requests_total{keyspace=\"team-a\"} 1.0\n",
                             "\nashlar_keyspace_refused_total{keyspace=\"team-a\"} 0.0\n",
                             "\nashlar_keyspace_watches{keyspace=\"team-a\"} 0.0\n");
+
+            assertThat(status).contains("keyspace team-a has used 9");
+            assertThat(AshlarCli.run(cluster, "status", "--check").exit()).isEqualTo(1);
+            Files.writeString(declared.resolve("team-a"), "2GB");
+            cluster.await(
+                    "the unreadable quota",
+                    () -> AshlarCli.run(cluster, "status").output().contains("not '2GB'"));
+            Files.writeString(declared.resolve("team-a"), "2GiB");
+            cluster.await(
+                    "the corrected quota",
+                    () -> AshlarCli.run(cluster, "status", "--check").exit() == 0);
         }
     }
 

@@ -63,9 +63,15 @@ public record Secrets(Path directory, Map<String, String> tokens) {
 
     /** Settings with tokens, TLS, and the certificates of clients as logins. Makes the authorities. */
     Settings withCertificates() throws Exception {
+        return withCertificates(true);
+    }
+
+    /** Without tokens, certificates name etcd's own users. */
+    Settings withCertificates(boolean withTokens) throws Exception {
         TlsFiles.makeCertificates(certs());
         certificate(clients(), "root");
-        Settings secure = settings(TlsFiles.settings(certs(), TlsFiles.context(certs(), Optional.empty())));
+        Settings tls = TlsFiles.settings(certs(), TlsFiles.context(certs(), Optional.empty()));
+        Settings secure = withTokens ? settings(tls) : new Wrapped(tls, EtcdCluster.SETTINGS, "");
         return new Wrapped(
                 secure,
                 (name, environment) -> {

@@ -1,5 +1,6 @@
 package dev.ashlar.cli.command;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -22,23 +23,22 @@ import dev.ashlar.common.query.Sizes;
 /** {@code ashlar keyspace}: the keyspaces of etcd's API. */
 public final class KeyspaceCommand implements Command {
     private static final String PATH = "/v1/keyspaces";
+    private static final List<String> LIMITS = List.of("quota_bytes", "requests_per_s");
 
     @Override
     public Syntax syntax() {
         return new Syntax("keyspace", "List, create or delete the keyspaces of etcd's API.")
                 .description(
-                        "Each keyspace is an etcd of its own. Clients choose it by the first part of the host name, as in"
-                                + " http://team-a.ashlar.svc:2379.")
+                        "Each keyspace behaves as a separate etcd. Clients select it by the first label of the host name, as"
+                                + " in http://team-a.ashlar.svc:2379. For an existing keyspace, create changes the limits"
+                                + " that are given and keeps the others.")
                 .argument("ACTION", "ls, create or delete.")
-                .optional("NAME", "Of a-z, 0-9 and '-'.")
+                .optional("NAME", "Lower-case letters, digits and '-'.")
                 .option("--quota", "SIZE", "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit.")
-                .otherwise("0")
                 .option(
                         "--rate",
                         "N",
-                        "With create: refuse more requests a second than this at each store; 0 for the default of 5000."
-                                + " Creating a keyspace that is there sets both limits.")
-                .otherwise("0")
+                        "With create: limit of requests per second at each store; 0 for the default of 5000.")
                 .examples(
                         "  ashlar keyspace create team-a --quota 2GiB --rate 500",
                         "  ashlar keyspace ls",
@@ -55,16 +55,35 @@ public final class KeyspaceCommand implements Command {
         }
         switch (action) {
             case "ls" -> list(session);
-            case "create" -> {
-                Map<String, String> query = new TreeMap<>();
-                query.put("quota_bytes", Long.toString(bytes(given.text("--quota"))));
-                query.put("requests_per_s", Integer.toString(given.whole("--rate")));
-                change(session, "PUT", PATH + "/" + Paths.encoded(name) + Paths.query(query), name + " is there");
-            }
+            case "create" -> create(session, name, given);
             case "delete" -> change(session, "DELETE", PATH + "/" + Paths.encoded(name), name + " deleted");
             default -> throw new CliException(ExitCode.USAGE, "'" + action + "' is not ls, create or delete");
         }
         return ExitCode.OK.number();
+    }
+
+    /** The API replaces both limits, so a limit that is not given is read first. */
+    private static void create(Session session, String name, Given given) throws InterruptedException {
+        Map<String, String> query = new TreeMap<>();
+        if (given.has("--quota")) {
+            query.put("quota_bytes", Long.toString(bytes(given.text("--quota"))));
+        }
+        if (given.has("--rate")) {
+            query.put("requests_per_s", Integer.toString(given.whole("--rate")));
+        }
+        if (query.size() < LIMITS.size()) {
+            for (JsonValue keyspace : keyspaces(session)) {
+                if (keyspace.path("name").asText().equals(name)) {
+                    LIMITS.forEach(limit ->
+                            query.putIfAbsent(limit, keyspace.path(limit).asText("0")));
+                }
+            }
+        }
+        change(session, "PUT", PATH + "/" + Paths.encoded(name) + Paths.query(query), name + " is there");
+    }
+
+    private static JsonValue keyspaces(Session session) throws InterruptedException {
+        return JsonValue.of(session.stores().ask(Call.get(PATH))).path("keyspaces");
     }
 
     private static void change(Session session, String method, String path, String done) throws InterruptedException {
@@ -75,9 +94,8 @@ public final class KeyspaceCommand implements Command {
     }
 
     private static void list(Session session) throws InterruptedException {
-        JsonValue keyspaces = JsonValue.of(session.stores().ask(Call.get(PATH))).path("keyspaces");
         Table table = new Table("KEYSPACE", "SIZE", "QUOTA", "USED", "RATE", "REVISION");
-        for (JsonValue keyspace : keyspaces) {
+        for (JsonValue keyspace : keyspaces(session)) {
             if (session.output() == OutputFormat.json) {
                 session.terminal().out().println(keyspace);
             } else {

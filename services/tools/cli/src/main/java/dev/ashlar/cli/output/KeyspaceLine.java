@@ -44,6 +44,19 @@ public final class KeyspaceLine {
                 + (full.isEmpty() ? "" : "   full " + names(full));
     }
 
+    /** Full keyspaces and unreadable declarations. They fail {@code status --check}, though the cluster is healthy. */
+    public static List<String> problems(JsonValue list) {
+        List<String> problems = new ArrayList<>();
+        for (JsonValue keyspace : list.path("keyspaces")) {
+            if (keyspace.path("full").asBoolean()) {
+                problems.add("keyspace " + keyspace.path("name").asText() + " has used " + percentUsed(keyspace)
+                        + " % of its quota: raise the quota, or delete keys and compact");
+            }
+        }
+        list.path("problems").forEach(problem -> problems.add(problem.asText()));
+        return problems;
+    }
+
     /** How much of its quota a keyspace has used; -1 without a quota. */
     public static long percentUsed(JsonValue keyspace) {
         double quota = keyspace.path("quota_bytes").asLong();
