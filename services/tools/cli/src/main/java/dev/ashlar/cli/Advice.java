@@ -46,32 +46,32 @@ final class Advice {
 
     private static String unreachable(UnreachableException nobody) {
         return nobody.untrusted()
-                ? "Name the file of the authority with --cacert or ASHLAR_CA_FILE."
-                : "Is the cluster running? Start one with `ashlar dev` (`make run`), or name it with --endpoint or"
+                ? "Give the CA certificate with --cacert or ASHLAR_CA_FILE."
+                : "Is the cluster running? Start one with `ashlar dev` (`make run`), or give its address with --endpoint or"
                         + " ASHLAR_ENDPOINT.";
     }
 
     private static String unknown(UnknownOutcomeException unknown) {
         return unknown.idempotencyKey().isPresent()
-                ? "Read the key to know, or repeat with --idempotency-key "
+                ? "Read the key to find out, or retry with --idempotency-key "
                         + unknown.idempotencyKey().get() + "."
-                : "Run the same command again: what was done is not done twice.";
+                : "It is safe to run the same command again.";
     }
 
     private static String advice(ErrorCode code) {
         return switch (code) {
             case UNAUTHENTICATED -> "Give a token with ASHLAR_TOKEN or --token.";
             case FORBIDDEN -> "Ask for a token that has a grant for this.";
-            case LOCKED -> "Wait for its holder to release it or for its time to run out.";
-            case COMPACTED -> "Read the present state (`ashlar ls`) and go on from there.";
-            case REVISION_MISMATCH -> "Read the key again and decide anew.";
+            case LOCKED -> "Wait until its holder releases it or its TTL expires.";
+            case COMPACTED -> "List the current keys (`ashlar ls`) and start a new watch.";
+            case REVISION_MISMATCH -> "Read the key again, and retry with its current revision.";
             case EXISTS -> "Leave out --if-absent to replace it.";
             case FENCED -> "Acquire the lock again before writing.";
             case VALUE_TOO_LARGE -> "Split the value, or keep it elsewhere and store its address.";
             case TOO_MANY_REQUESTS -> "Send less at once, or try again in a moment.";
-            case INTERNAL -> "The log of the store that answered says more.";
+            case INTERNAL -> "The log of the store that responded has the cause.";
             case NO_LEADER, DRAINING -> "Nothing was written; `ashlar status` shows which stores are missing.";
-            case DISK_FULL -> "Reads go on; free space on the disks that `ashlar status` names.";
+            case DISK_FULL -> "Reads still work; free space on the disks that `ashlar status` names.";
             case STALE -> "Allow more with --max-staleness, or read without --stale.";
             case INVALID_ARGUMENT,
                     NOT_FOUND,

@@ -33,10 +33,10 @@ final class Help {
                         "",
                         "Exit codes:",
                         "  0  done",
-                        "  1  not found, or the answer is no",
+                        "  1  not found, or a check failed",
                         "  2  the command line is wrong",
                         "  3  refused; the message says why",
-                        "  4  nobody could answer",
+                        "  4  no store could be reached, or there is no leader",
                         "",
                         "Examples:",
                         "  ashlar dev                          start a cluster on this machine",
@@ -46,7 +46,7 @@ final class Help {
                         "  ashlar lock nightly -- ./backup.sh  run a command while holding a lock",
                         "  ashlar status                       who is where, and is all well",
                         "",
-                        "`ashlar help COMMAND` says more about one of them."));
+                        "`ashlar help COMMAND` describes one command."));
         return text.toString();
     }
 
@@ -61,25 +61,26 @@ final class Help {
     static String unknown(String word) {
         String instead =
                 switch (word) {
-                    case "rm", "delete", "remove", "unset" -> "keys are deleted by `ashlar del KEY`";
-                    case "list", "keys", "scan", "dir" -> "keys are listed by `ashlar ls`";
-                    case "set", "write", "create" -> "a key is written by `ashlar put KEY VALUE`";
-                    case "read", "cat", "show" -> "a key is read by `ashlar get KEY`";
+                    case "rm", "delete", "remove", "unset" -> "to delete a key, use `ashlar del KEY`";
+                    case "list", "keys", "scan", "dir" -> "to list keys, use `ashlar ls`";
+                    case "set", "write", "create" -> "to write a key, use `ashlar put KEY VALUE`";
+                    case "read", "cat", "show" -> "to read a key, use `ashlar get KEY`";
                     case "members", "member", "nodes", "endpoint", "health", "info" ->
-                        "the cluster is shown by `ashlar status`";
-                    case "snapshot", "save", "dump" -> "all keys are saved by `ashlar backup FILE`";
-                    case "kv" -> "keys are used by `ashlar get`, `put` and `ls`";
-                    case "start", "run", "server" -> "a cluster on this machine is started by `ashlar dev`";
-                    case "apply", "load" -> "the keys of a file are written by `ashlar import FILE`";
-                    case "lease", "session" -> "a key has a time to live of its own: `ashlar put KEY VALUE --ttl 30s`";
-                    case "elect", "election" -> "who holds a lock leads: `ashlar lock NAME -- COMMAND`";
-                    case "log", "logs", "history" -> "what happened is told by `ashlar events`";
-                    case "cordon" -> "a store leads no shard after `ashlar drain STORE`";
-                    case "uncordon" -> "a store may lead again after `ashlar undrain STORE`";
-                    case "move-leader" -> "another store leads a shard after `ashlar transfer`";
-                    case "compact", "compaction", "defrag" -> "the stores do that by themselves";
-                    case "compare" -> "a file and the cluster are compared by `ashlar diff FILE`";
-                    case "config", "use" -> "clusters get names by `ashlar context`";
+                        "to show the cluster, use `ashlar status`";
+                    case "snapshot", "save", "dump" -> "to save all keys, use `ashlar backup FILE`";
+                    case "kv" -> "to work with keys, use `ashlar get`, `put` and `ls`";
+                    case "start", "run", "server" -> "to start a cluster on this machine, use `ashlar dev`";
+                    case "apply", "load" -> "to write the keys of a file, use `ashlar import FILE`";
+                    case "lease", "session" ->
+                        "there are no leases here; each key has its own TTL: `ashlar put KEY VALUE --ttl 30s`";
+                    case "elect", "election" -> "to elect a leader, use a lock: `ashlar lock NAME -- COMMAND`";
+                    case "log", "logs", "history" -> "to see what happened, use `ashlar events`";
+                    case "cordon" -> "to move all leaderships off a store, use `ashlar drain STORE`";
+                    case "uncordon" -> "to let a store lead again, use `ashlar undrain STORE`";
+                    case "move-leader" -> "to move the leadership of a shard, use `ashlar transfer`";
+                    case "compact", "compaction", "defrag" -> "the stores do that automatically";
+                    case "compare" -> "to compare a file with the cluster, use `ashlar diff FILE`";
+                    case "config", "use" -> "to save a cluster under a name, use `ashlar context`";
                     default -> {
                         String near = Words.nearest(word, HARMLESS);
                         yield near.isEmpty() ? "`ashlar help` lists the commands" : "is `ashlar " + near + "` meant?";

@@ -24,7 +24,7 @@ public final class Main {
         } catch (RuntimeException | Error fault) {
             // The JVM would end with 1, which says "not found" to a script.
             fault.printStackTrace(terminal.err());
-            exit = tell(terminal, new CliException(ExitCode.REFUSED, "this is a fault of ashlar: " + fault));
+            exit = tell(terminal, new CliException(ExitCode.REFUSED, "this is a bug in ashlar: " + fault));
         }
         System.exit(exit);
     }

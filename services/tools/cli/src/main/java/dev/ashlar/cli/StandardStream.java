@@ -54,7 +54,7 @@ final class StandardStream extends OutputStream {
             }
             throw new CliException(
                     ExitCode.REFUSED,
-                    "standard output could not be written to its end: " + why + ". What is there is not whole.");
+                    "standard output could not be written to its end: " + why + ". The output is incomplete.");
         }
     }
 }

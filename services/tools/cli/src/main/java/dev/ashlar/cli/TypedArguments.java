@@ -72,7 +72,6 @@ final class TypedArguments {
         throw new CliException(
                 ExitCode.USAGE,
                 "the argument '" + decoded
-                        + "' is not UTF-8; nothing was done. Keys are UTF-8; a value of other bytes comes"
-                        + " from a file (@FILE) or standard input (-).");
+                        + "' is not UTF-8; nothing was done. Keys are UTF-8; give a binary value in a file (@FILE) or standard input (-).");
     }
 }

@@ -35,7 +35,7 @@ class StandardStreamTest {
         Ran ran = into(failing("No space left on device"), line + " -e " + store.url());
 
         assertThat(ran.exit()).isEqualTo(3);
-        assertThat(ran.err()).contains("No space left on device", "not whole").hasLineCount(1);
+        assertThat(ran.err()).contains("No space left on device", "incomplete").hasLineCount(1);
     }
 
     @Test

@@ -42,7 +42,7 @@ class StoreOrderTest {
         Ran ran = Ran.ashlar("drain", "store-1", "--wait", "0s", "--coordinator", coordinator.url());
 
         assertThat(ran.exit()).isEqualTo(1);
-        assertThat(ran.err()).contains("still has 2 leaderships", "The order stands");
+        assertThat(ran.err()).contains("still has 2 leaderships", "The operation continues");
     }
 
     private static String view(String field, int count) {

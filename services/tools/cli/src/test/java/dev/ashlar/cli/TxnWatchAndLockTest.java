@@ -84,7 +84,7 @@ class TxnWatchAndLockTest {
         store.refuses(410, "compacted", "the history of shard 1 is gone");
         Ran ran = Ran.ashlar("watch", "--from", "old", "-e", store.url());
         assertThat(ran.exit()).isEqualTo(3);
-        assertThat(ran.err()).contains("compacted", "present state");
+        assertThat(ran.err()).contains("compacted", "current keys");
     }
 
     @Test

@@ -100,7 +100,7 @@ final class CommandUnderLock {
                 throw new IllegalStateException(never);
             }
         }
-        return "the lock could not be prolonged in time";
+        return "the lock could not be renewed in time";
     }
 
     private Duration spare() {
@@ -150,7 +150,7 @@ final class CommandUnderLock {
         try {
             lock.release();
         } catch (AshlarException unanswered) {
-            err.println("ashlar: the lock was not released and ends by its time: " + unanswered.getMessage());
+            err.println("ashlar: the lock was not released, and expires with its TTL: " + unanswered.getMessage());
         }
     }
 

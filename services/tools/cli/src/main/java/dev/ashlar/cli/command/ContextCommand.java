@@ -19,18 +19,16 @@ import dev.ashlar.client.http.JsonValue;
 public final class ContextCommand implements Command {
     @Override
     public Syntax syntax() {
-        return new Syntax("context", "List the clusters that have names, choose one, or name one.")
+        return new Syntax("context", "List, select or save named clusters.")
                 .description(
-                        "The cluster is the first of these: --endpoint, --context, ASHLAR_ENDPOINT, ASHLAR_CONTEXT, the one that was"
-                                + " chosen here.")
+                        "The cluster is the first of these: --endpoint, --context, ASHLAR_ENDPOINT, ASHLAR_CONTEXT, the context selected with this command.")
                 .optional(
                         "NAME",
-                        "Choose this one. With --endpoint it is saved under this name first; with --token-file, --cacert or"
-                                + " --coordinator alone it is changed.")
+                        "Select this context. With --endpoint, it is saved first; with only --token-file, --cacert or --coordinator, it is updated.")
                 .option(
                         "--coordinator",
                         "URL[,URL...]",
-                        "Save its coordinators, too; by themselves the stores are asked.")
+                        "Also save the coordinators' addresses. Default: they are discovered through the stores.")
                 .flag("--remove", "Forget NAME.")
                 .examples(
                         "  ashlar context prod -e https://ashlar.example:8080 --token-file ~/.ashlar-prod",
@@ -82,7 +80,7 @@ public final class ContextCommand implements Command {
                     && !session.terminal().variable(variable, "").isEmpty()) {
                 session.terminal()
                         .err()
-                        .println("ashlar: " + variable + " is set and comes first; unset it, or use --context");
+                        .println("ashlar: " + variable + " is set and takes precedence; unset it, or use --context");
             }
         }
         return ExitCode.OK.number();

@@ -29,7 +29,7 @@ final class Coordinators {
         return syntax.option(
                 OPTION,
                 "URL[,URL...]",
-                "Coordinators to ask. Default: those of the cluster at --endpoint; without one, ASHLAR_COORDINATOR or"
+                "Addresses of the coordinators. Default: those of the cluster at --endpoint; without one, ASHLAR_COORDINATOR or"
                         + " http://127.0.0.1:8180.");
     }
 

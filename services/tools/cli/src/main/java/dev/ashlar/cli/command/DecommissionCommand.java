@@ -11,11 +11,12 @@ public final class DecommissionCommand implements Command {
 
     @Override
     public Syntax syntax() {
-        return StoreOrder.options(new Syntax("decommission", "Move every replica off a store before it goes for good.")
-                .argument("STORE", "Name of the store, such as store-1.")
-                .examples(
-                        "  ashlar decommission store-1",
-                        "  ashlar status                               the store holds nothing when it is done"));
+        return StoreOrder.options(
+                new Syntax("decommission", "Move every replica off a store, so that it can be removed.")
+                        .argument("STORE", "Name of the store, such as store-1.")
+                        .examples(
+                                "  ashlar decommission store-1",
+                                "  ashlar status                               the store holds nothing when it is done"));
     }
 
     @Override

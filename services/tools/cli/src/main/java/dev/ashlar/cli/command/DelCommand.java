@@ -22,16 +22,14 @@ public final class DelCommand implements Command {
     public Syntax syntax() {
         return new Syntax("del", "Delete a key; exit code 1 when it does not exist.")
                 .argument("KEY", "The key.")
-                .flag(
-                        "--prefix",
-                        "Delete every key that begins with KEY. `ashlar ls KEY --count` says how many that are.")
+                .flag("--prefix", "Delete every key that begins with KEY. `ashlar ls KEY --count` counts them first.")
                 .option("--if-revision", "N", "Only delete this revision.")
                 .option(
                         "--idempotency-key",
                         "ID",
-                        "A repetition with the same ID applies once. Default: a random one for each call.")
-                .habit("recurse", "keys that begin alike are deleted by --prefix")
-                .habit("cas", "one revision alone is deleted by --if-revision")
+                        "A retry with the same ID is applied only once. Default: a random one for each call.")
+                .habit("recurse", "to delete all keys with a prefix, use --prefix")
+                .habit("cas", "for a conditional delete, use --if-revision")
                 .examples(
                         "  ashlar del hello",
                         "  ashlar del hello --if-revision 12",

@@ -35,13 +35,12 @@ public final class DevCommand implements Command {
     public Syntax syntax() {
         return new Syntax("dev", "Start a cluster on this machine and keep it running until Ctrl-C.")
                 .description(
-                        "Stores and coordinators run as processes on 127.0.0.1; the next run finds the data of this"
-                                + " one.")
+                        "Stores and coordinators run as processes on 127.0.0.1; the data is kept for the next run.")
                 .option("--stores", "N", "Default: 3.")
                 .otherwise("3")
                 .option("--coordinators", "N", "Default: 3.")
                 .otherwise("3")
-                .option("--shards", "N", "Fixed once the cluster has been made. Default: 1, or as the data has.")
+                .option("--shards", "N", "Fixed when the cluster is created. Default: 1, or that of the existing data.")
                 .otherwise("1")
                 .option("--data", "DIR", "Data and logs. Default: .ashlar.")
                 .otherwise(".ashlar")

@@ -26,10 +26,9 @@ public final class EditCommand implements Command {
     public Syntax syntax() {
         return new Syntax("edit", "Change a key in an editor.")
                 .description(
-                        "The editor is VISUAL, EDITOR or vi. When somebody else has written the key meanwhile, nothing"
-                                + " is changed and the file with the new text stays.")
+                        "The editor is VISUAL, EDITOR or vi. If somebody else writes the key in the meantime, nothing is changed, and the file with your text is kept.")
                 .argument("KEY", "The key; a new one begins empty.")
-                .option("--ttl", "TIME", "Delete the key after this time. Without it an earlier one is taken away.")
+                .option("--ttl", "TIME", "Delete the key after this time. Without --ttl, an existing TTL is removed.")
                 .examples("  ashlar edit app/config.yaml", "  EDITOR='code --wait' ashlar edit app/config.yaml");
     }
 

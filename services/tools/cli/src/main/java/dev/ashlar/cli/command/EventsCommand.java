@@ -44,7 +44,7 @@ public final class EventsCommand implements Command {
                 .option(
                         "--coordinator",
                         "URL[,URL...]",
-                        "Coordinators to ask. Default: those of the cluster at --endpoint; without one,"
+                        "Addresses of the coordinators. Default: those of the cluster at --endpoint; without one,"
                                 + " ASHLAR_COORDINATOR or http://127.0.0.1:8180.")
                 .option("--after", "ID", "Only events after this id.")
                 .otherwise("0")

@@ -14,9 +14,9 @@ public final class FinalizeCommand implements Command {
     public Syntax syntax() {
         return Coordinators.option(new Syntax(
                         "finalize",
-                        "End an upgrade: use the newest data format that all run. Older versions are refused from then"
+                        "Finish an upgrade: switch to the newest data format. Older versions are refused from then"
                                 + " on.")
-                .flag("--check", "Only say what it would change.")
+                .flag("--check", "Only show what would change.")
                 .examples("  ashlar finalize --check", "  ashlar finalize"));
     }
 

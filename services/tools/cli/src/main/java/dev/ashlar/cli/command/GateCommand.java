@@ -25,7 +25,7 @@ public final class GateCommand implements Command {
     @Override
     public Syntax syntax() {
         return Coordinators.option(new Syntax(
-                        "gate", "Ask whether a process may be restarted now; exit code 1 when it should not.")
+                        "gate", "Check whether a process can safely restart now; exit code 1 if not.")
                 .argument("NAME", "store-N or coordinator-N.")
                 .examples(
                         "  ashlar gate store-2", "  until ashlar gate store-2; do sleep 5; done    wait until it may"));

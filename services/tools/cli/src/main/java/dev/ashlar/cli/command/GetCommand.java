@@ -25,19 +25,19 @@ public final class GetCommand implements Command {
     public Syntax syntax() {
         return new Syntax("get", "Read a key; its bytes go to standard output as they are.")
                 .argument("KEY", "The key.")
-                .flag("--value-only", "No line break after the value on a terminal either.")
-                .flag("--revision", "Say its revision instead of its value, for `ashlar put --if-revision`.")
-                .flag("--ttl", "Say what is left of its time to live instead of its value, such as 28s, or none.")
-                .flag("--stale", "Let any replica answer from what it has, also when no majority can be reached.")
+                .flag("--value-only", "Print no line break after the value, even on a terminal.")
+                .flag("--revision", "Print its revision instead of its value, for `ashlar put --if-revision`.")
+                .flag("--ttl", "Print its remaining TTL instead of its value, such as 28s, or none.")
+                .flag("--stale", "Read from any replica, even without a quorum; the value may be outdated.")
                 .option(
                         "--max-staleness",
                         "TIME",
-                        "As --stale, but refused when the replica is further behind, e.g. 5s.")
-                .habit("prefix", "keys that begin alike are listed by `ashlar ls PREFIX`")
-                .habit("recurse", "keys that begin alike are listed by `ashlar ls PREFIX`")
-                .habit("keys", "keys are listed by `ashlar ls PREFIX --keys-only`")
-                .habit("print-value-only", "the value alone is what it prints")
-                .habit("detailed", "`-o json` has all of it")
+                        "Like --stale, but fail if the replica lags by more than this, e.g. 5s.")
+                .habit("prefix", "to list the keys with a prefix, use `ashlar ls PREFIX`")
+                .habit("recurse", "to list the keys with a prefix, use `ashlar ls PREFIX`")
+                .habit("keys", "to list keys, use `ashlar ls PREFIX --keys-only`")
+                .habit("print-value-only", "get prints only the value by default")
+                .habit("detailed", "`-o json` prints the details")
                 .examples(
                         "  ashlar get hello",
                         "  ashlar get app/tls.crt > server.crt",

@@ -29,7 +29,7 @@ public final class HistoryCommand implements Command {
     @Override
     public Syntax syntax() {
         return new Syntax("history", "Show the latest changes of a key, or one of its earlier values.")
-                .description("The cluster remembers the changes of the last hour, or fewer while very much is written.")
+                .description("The cluster keeps the changes of the last hour, or fewer under a heavy write load.")
                 .argument("KEY", "The key; it may have been deleted.")
                 .flag("--deleted", "List the keys that begin with KEY and were deleted.")
                 .option("--limit", "N", "Only the newest N changes, at most " + Limits.KEY_CHANGES_MAX + ".")

@@ -52,26 +52,22 @@ public final class LockCommand implements Command {
     public Syntax syntax() {
         return new Syntax("lock", "Acquire a lock, or run a command while holding it.")
                 .description(
-                        "With a COMMAND the lock is prolonged while it runs and released at its end; the exit code is"
+                        "With a COMMAND the lock is renewed while the command runs, and released when it exits; the exit code is"
                                 + " the command's.",
-                        "The command finds the proof that it holds the lock in ASHLAR_FENCING, to be sent as the"
-                                + " header Ashlar-Fencing with its writes.",
-                        "When the lock is lost, when it could not be prolonged for two thirds of its time, or when"
-                                + " ashlar itself is told to end, the command and what it has started are told to end"
-                                + " (SIGTERM), and killed a sixth of its time later.")
+                        "The command gets the fencing token in ASHLAR_FENCING; send it with writes as the header Ashlar-Fencing.",
+                        "If the lock is lost or cannot be renewed for two thirds of its TTL, or if ashlar itself is terminated, the command and its child processes get SIGTERM, and SIGKILL a sixth of the TTL later.")
                 .argument("NAME", "The lock: any name of 1 to 1024 bytes of UTF-8.")
                 .rest("COMMAND", "What to run, after --.")
                 .option(
                         "--owner",
                         "OWNER",
-                        "Who asks; the same owner gets a lock that it holds once more." + " "
-                                + "Default, with a COMMAND: one for each run.")
-                .option("--ttl", "TIME", "Until when it is held without being prolonged. Default: 30s.")
+                        "Name of the holder; acquiring a lock again as its owner renews it. Default with a COMMAND: a unique name.")
+                .option("--ttl", "TIME", "How long the lock is held without a renewal. Default: 30s.")
                 .otherwise("30s")
                 .option("--wait", "TIME", "How long to wait for it. Default: not at all.")
                 .otherwise("0s")
                 .flag("--release", "Release it.")
-                .flag("--who", "Say who holds it; the exit code is 1 when nobody does.")
+                .flag("--who", "Show who holds it; the exit code is 1 when nobody does.")
                 .examples(
                         "  ashlar lock nightly --wait 10m -- ./backup.sh",
                         "  ashlar lock deploy --owner alice --ttl 5m       hold it; again, to prolong it",
@@ -101,8 +97,7 @@ public final class LockCommand implements Command {
             throw new CliException(ExitCode.USAGE, "--release takes no command");
         }
         if ((release || command.isEmpty()) && owner == null) {
-            throw new CliException(
-                    ExitCode.USAGE, "give --owner, so that the lock can be prolonged and released again");
+            throw new CliException(ExitCode.USAGE, "give --owner, so that the lock can be renewed and released later");
         }
         String who = owner == null ? ownerOfThisRun() : owner;
         if (release) {

@@ -33,19 +33,18 @@ public final class LsCommand implements Command {
                 .option("--from", "KEY", "Start at this key.")
                 .option("--to", "KEY", "Stop before this key.")
                 .flag("--reverse", "From the last key to the first.")
-                .flag("--keys-only", "Keys alone, one per line.")
-                .flag("--ttl", "Also what is left of their time to live.")
-                .option(
-                        "--contains",
-                        "TEXT",
-                        "Only keys with this in their names; every key below PREFIX is looked at.")
-                .option("--value", "TEXT", "Only keys whose value has this in it; every value below PREFIX is read.")
-                .flag("--folders", "One level below PREFIX: what goes on after a slash is one line, such as app/db/.")
-                .flag("--count", "Only say how many there are.")
+                .flag("--keys-only", "Only keys, one per line.")
+                .flag("--ttl", "Also show the remaining TTL.")
+                .option("--contains", "TEXT", "Only keys that contain this text; scans every key below PREFIX.")
+                .option("--value", "TEXT", "Only keys whose value contains this text; reads every value below PREFIX.")
+                .flag(
+                        "--folders",
+                        "List one level below PREFIX, like a directory: deeper keys are grouped, as in app/db/.")
+                .flag("--count", "Only print the number of keys.")
                 .habit("prefix", "the prefix is an argument: `ashlar ls PREFIX`")
-                .habit("grep", "a part of a name is looked for by --contains, of a value by --value")
+                .habit("grep", "to search keys, use --contains; to search values, use --value")
                 .habit("recurse", "everything below PREFIX is listed already")
-                .habit("separator", "one level is listed by --folders")
+                .habit("separator", "to list one level, use --folders")
                 .examples(
                         "  ashlar ls app/                               everything below app/",
                         "  ashlar ls app/ --folders                     what is directly below app/",
@@ -71,12 +70,13 @@ public final class LsCommand implements Command {
         boolean folders = given.has("--folders");
         boolean count = given.has("--count");
         if (folders && (given.has("--reverse") || given.has("--from") || given.has("--to"))) {
-            throw new CliException(ExitCode.USAGE, "--folders takes PREFIX and --limit alone");
+            throw new CliException(ExitCode.USAGE, "--folders can be combined only with PREFIX and --limit");
         }
         String contains = given.text("--contains", "");
         String value = given.text("--value", "");
         if (!(contains + value).isEmpty() && (folders || limit != null)) {
-            throw new CliException(ExitCode.USAGE, "--contains and --value stand without --folders and --limit");
+            throw new CliException(
+                    ExitCode.USAGE, "--contains and --value cannot be combined with --folders or --limit");
         }
         if (folders) {
             return folders(given.text("PREFIX", ""), limit, count);

@@ -43,17 +43,17 @@ public final class PutCommand implements Command {
                 .option(
                         "--ttl",
                         "TIME",
-                        "Delete the key after this time, e.g. 30s, 12h. A put without it takes an earlier one away.")
+                        "Delete the key after this time, e.g. 30s, 12h. A put without --ttl removes an existing TTL.")
                 .flag("--if-absent", "Only create; refused when the key exists.")
                 .option("--if-revision", "N", "Only replace this revision.")
-                .option("--content-type", "TYPE", "Kept with the value, given back on get.")
+                .option("--content-type", "TYPE", "Content type, stored with the value and returned on reads.")
                 .option(
                         "--idempotency-key",
                         "ID",
-                        "A repetition with the same ID applies once. Default: a random one for each call.")
-                .habit("lease", "a key has a time to live of its own: --ttl")
+                        "A retry with the same ID is applied only once. Default: a random one for each call.")
+                .habit("lease", "there are no leases here; each key has its own TTL: --ttl")
                 .habit("cas", "use --if-revision, or --if-absent for a new key")
-                .habit("acquire", "locks are held by `ashlar lock`")
+                .habit("acquire", "to hold a lock, use `ashlar lock`")
                 .examples(
                         "  ashlar put hello world",
                         "  ashlar put app/tls.crt @server.crt --content-type application/x-pem-file",

@@ -24,7 +24,10 @@ record StoreOrder(String path, String field, String left) {
 
     static Syntax options(Syntax syntax) {
         return Coordinators.option(syntax)
-                .option(WAIT, "TIME", "Return when it is done; exit code 1 when it is not after this time, e.g. 5m.");
+                .option(
+                        WAIT,
+                        "TIME",
+                        "Wait until it is done, at most this long; exit code 1 after the timeout, e.g. 5m.");
     }
 
     int run(Session root, Given given) throws InterruptedException {
@@ -51,7 +54,7 @@ record StoreOrder(String path, String field, String left) {
                 throw new CliException(
                         ExitCode.NO,
                         store + " still has " + Counted.of(now, left)
-                                + ". The order stands; `ashlar status` shows how far it is.");
+                                + ". The operation continues; `ashlar status` shows its progress.");
             }
             Thread.sleep(PAUSE_MS);
         }

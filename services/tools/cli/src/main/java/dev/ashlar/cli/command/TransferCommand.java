@@ -19,7 +19,7 @@ public final class TransferCommand implements Command {
 
     @Override
     public Syntax syntax() {
-        return Coordinators.option(new Syntax("transfer", "Let another store lead a shard.")
+        return Coordinators.option(new Syntax("transfer", "Transfer the leadership of a shard to another store.")
                 .argument("SHARD", "Number of the shard.")
                 .option("--to", "STORE", "Store with a voter of the shard.")
                 .required()

@@ -53,7 +53,7 @@ public final class TxnCommand implements Command {
                 .option(
                         "--idempotency-key",
                         "ID",
-                        "A repetition with the same ID applies once. Default: a random one for each call.")
+                        "A retry with the same ID is applied only once. Default: a random one for each call.")
                 .examples(
                         "  ashlar txn --if-absent '{order-7}state' --put '{order-7}state=new' --put"
                                 + " '{order-7}log=created'",

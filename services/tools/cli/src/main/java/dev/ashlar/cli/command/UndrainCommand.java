@@ -13,10 +13,9 @@ public final class UndrainCommand implements Command {
 
     @Override
     public Syntax syntax() {
-        return Coordinators.option(
-                new Syntax("undrain", "Let a store lead again that was drained or was being decommissioned.")
-                        .argument("STORE", "Name of the store, such as store-1.")
-                        .examples("  ashlar undrain store-1", "  ashlar events -f"));
+        return Coordinators.option(new Syntax("undrain", "Cancel the drain or the decommission of a store.")
+                .argument("STORE", "Name of the store, such as store-1.")
+                .examples("  ashlar undrain store-1", "  ashlar events -f"));
     }
 
     @Override

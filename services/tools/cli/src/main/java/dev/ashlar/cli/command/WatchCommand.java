@@ -48,19 +48,18 @@ public final class WatchCommand implements Command {
 
     @Override
     public Syntax syntax() {
-        return new Syntax("watch", "Tell what changes below a prefix, until Ctrl-C.")
+        return new Syntax("watch", "Print the changes below a prefix, until Ctrl-C.")
                 .description(
-                        "Every put and delete is told once, in the order of its shard, also when stores restart"
-                                + " meanwhile. An expired key is a delete.",
-                        "With a COMMAND, it runs for each change, one after the other. It finds ASHLAR_EVENT (put or delete),"
+                        "Every put and delete is printed once, in the order of its shard, even if stores restart. An expired key is a delete.",
+                        "A COMMAND runs once for each change, in order. It gets ASHLAR_EVENT (put or delete),"
                                 + " ASHLAR_KEY, ASHLAR_REVISION and ASHLAR_CURSOR in its environment, and the new value on"
-                                + " its standard input. The watch ends with the first one that fails.")
+                                + " its standard input. The watch ends when the command fails.")
                 .optional("PREFIX", "Keys that begin with it; all keys when it is left out, or '' before a command.")
                 .rest("COMMAND", "What to run for each change, after --.")
                 .flag("--key", "PREFIX is a key: watch it alone.")
-                .option("--from", "CURSOR", "Go on after this cursor.")
+                .option("--from", "CURSOR", "Resume after this cursor.")
                 .flag("--keys-only", "Leave the values out.")
-                .option("--count", "N", "End after so many changes.")
+                .option("--count", "N", "Exit after this many changes.")
                 .otherwise("0")
                 .habit("prefix", "the prefix is an argument: `ashlar watch PREFIX`")
                 .habit("rev", "--from takes the cursor of an earlier change, as `-o json` shows it")
@@ -128,7 +127,7 @@ public final class WatchCommand implements Command {
                 }
                 throw new CliException(
                         ExitCode.REFUSED,
-                        "compacted: " + why.path("detail").asText() + ". `ashlar ls` shows the present state.");
+                        "compacted: " + why.path("detail").asText() + ". `ashlar ls` shows the current state.");
             }
             case "open" -> {
                 if (!told) {
@@ -184,7 +183,7 @@ public final class WatchCommand implements Command {
                     .err()
                     .println("ashlar: the command ended with " + exit + " at the change of "
                             + ValuePreview.printable(data.path("key").asText())
-                            + "; go on after it with --from " + event.id());
+                            + "; resume after it with --from " + event.id());
             throw new Enough(exit);
         }
     }

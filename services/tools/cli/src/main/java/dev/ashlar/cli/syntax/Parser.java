@@ -193,7 +193,7 @@ public final class Parser {
             instead = nearest(name);
         }
         if (instead.isEmpty() && !name.startsWith("--") && !syntax.arguments().isEmpty()) {
-            instead = "keys and values that begin with a dash stand after --, as in: ashlar " + syntax.name() + " -- "
+            instead = "keys and values that begin with a dash go after --, as in: ashlar " + syntax.name() + " -- "
                     + shown(word);
         }
         throw new WrongSyntax(syntax, "there is no option " + shown(name) + (instead.isEmpty() ? "" : "; " + instead));
