@@ -67,6 +67,25 @@ class KeyspaceTest {
     }
 
     @Test
+    void statusCheckFailsForAFullKeyspaceOrAnUnreadableQuota() {
+        String full = "{\"keyspaces\":[{\"name\":\"a\",\"bytes\":97,\"quota_bytes\":100,\"full\":true}]}";
+        String unreadable = "{\"keyspaces\":[],\"problems\":[\"not '2GB'\"]}";
+
+        assertThat(checkHealthy("{\"keyspaces\":[],\"problems\":[]}", "table").exit()).isZero();
+        assertThat(checkHealthy(full, "table"))
+                .matches(ran -> ran.exit() == 1 && ran.out().contains("- keyspace a has used 97 % of its quota"));
+        assertThat(checkHealthy(unreadable, "json"))
+                .matches(ran -> ran.exit() == 1 && ran.err().contains("not '2GB'"));
+    }
+
+    private static Ran checkHealthy(String keyspaces, String output) {
+        try (FakeStore healthy =
+                new FakeStore().answers(200, "{\"health\":\"ok\"}").answers(200, keyspaces)) {
+            return Ran.ashlar("status", "--check", "-o", output, "-e", healthy.url());
+        }
+    }
+
+    @Test
     void whatIsWrongIsSaidBeforeAnythingIsSent() {
         assertThat(ashlar("keyspace", "create", "team-a", "--quota", "2G").exit())
                 .isEqualTo(2);

@@ -2,6 +2,7 @@ package dev.ashlar.cli.command;
 
 import java.io.IOException;
 import java.net.URI;
+import java.util.List;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -12,6 +13,7 @@ import dev.ashlar.cli.output.ClusterTables;
 import dev.ashlar.cli.output.Health;
 import dev.ashlar.cli.output.KeyspaceLine;
 import dev.ashlar.cli.output.OutputFormat;
+import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.client.http.Answer;
@@ -27,7 +29,7 @@ public final class StatusCommand implements Command {
     @Override
     public Syntax syntax() {
         return new Syntax("status", "Show shards, stores and coordinators, and whether all is well.")
-                .flag("--check", "Exit code 1 unless the health is ok.")
+                .flag("--check", "Exit code 1 unless the health is ok, no keyspace is full, and all quotas are valid.")
                 .flag("-w, --watch", "A live view of processes, versions and the last 15 minutes, until Ctrl-C.")
                 .option("--frames", "N", "With --watch: end after N frames.")
                 .footer(
@@ -59,21 +61,31 @@ public final class StatusCommand implements Command {
         }
         Answer answer = root.stores().ask(Call.get("/v1/cluster?live=true"));
         ClusterView view = ClusterJson.view(JsonValue.of(answer));
-        if (root.output() == OutputFormat.json) {
+        boolean json = root.output() == OutputFormat.json;
+        JsonValue keyspaces = json && !check ? JsonValue.NOTHING : keyspaces(answer.from());
+        List<String> keyspaceProblems = KeyspaceLine.problems(keyspaces);
+        if (json) {
             root.terminal().out().println(JsonValue.of(answer));
+            keyspaceProblems.forEach(
+                    problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
         } else {
-            ClusterTables.print(view, keyspaces(answer.from()), root.terminal());
+            ClusterTables.print(view, KeyspaceLine.of(keyspaces), root.terminal());
+            if (!keyspaceProblems.isEmpty()) {
+                root.terminal().out().println("\nproblems of keyspaces:");
+                keyspaceProblems.forEach(
+                        problem -> root.terminal().out().println("  - " + ValuePreview.printable(problem)));
+            }
         }
-        return (check && !Health.isOk(view) ? ExitCode.NO : ExitCode.OK).number();
+        return (check && !(Health.isOk(view) && keyspaceProblems.isEmpty()) ? ExitCode.NO : ExitCode.OK).number();
     }
 
-    /** A line about the keyspaces; empty from a server that cannot tell them now, or to this caller. */
-    private String keyspaces(URI server) throws InterruptedException {
+    /** The list of keyspaces; nothing from a server that cannot provide it now, or to this caller. */
+    private JsonValue keyspaces(URI server) throws InterruptedException {
         try {
             Answer answer = root.stores().once(server, Call.get("/v1/keyspaces"));
-            return answer.ok() ? KeyspaceLine.of(JsonValue.of(answer)) : "";
+            return answer.ok() ? JsonValue.of(answer) : JsonValue.NOTHING;
         } catch (IOException silent) {
-            return "";
+            return JsonValue.NOTHING;
         }
     }
 }

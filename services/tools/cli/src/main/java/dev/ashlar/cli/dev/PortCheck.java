@@ -44,7 +44,8 @@ final class PortCheck {
         throw new CliException(
                 ExitCode.REFUSED,
                 (taken.size() == 1 ? "port " : "ports ") + String.join(", ", told) + more
-                        + (taken.size() == 1 ? " is" : " are") + " taken. Stop what has them, or use others: " + advice
+                        + (taken.size() == 1 ? " is" : " are")
+                        + " taken. Stop the processes that use them, or use other ports: " + advice
                         + ".");
     }
 
