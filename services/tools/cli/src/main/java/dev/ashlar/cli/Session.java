@@ -74,11 +74,11 @@ public final class Session {
                 .option(
                         "-e, --endpoint",
                         "URL[,URL...]",
-                        "Stores to ask; the next one is tried when one cannot be reached. Default: ASHLAR_ENDPOINT or "
+                        "Addresses of the stores; the next one is tried when one cannot be reached. Default: ASHLAR_ENDPOINT or "
                                 + DEFAULT_ENDPOINT + ".")
-                .option("-o, --output", "table|json", "How answers are shown: for people, or for programs.")
+                .option("-o, --output", "table|json", "Output format.")
                 .otherwise("table")
-                .option("--context", "NAME", "A cluster that `ashlar context` has saved.")
+                .option("--context", "NAME", "Use a cluster that was saved with `ashlar context`.")
                 .option(
                         "--token",
                         "TOKEN",
@@ -87,10 +87,10 @@ public final class Session {
                 .option(
                         "--cacert",
                         "FILE",
-                        "Authority (PEM) that is believed for https. Default: ASHLAR_CA_FILE, or those of the system.")
-                .option("--timeout", "TIME", "How long to try, 1s to 10m; 5 is 5s. Default: 15s.")
+                        "CA certificate (PEM) to trust for https. Default: ASHLAR_CA_FILE, or the system's CAs.")
+                .option("--timeout", "TIME", "How long to retry, 1s to 10m; a bare number is seconds. Default: 15s.")
                 .otherwise("15s")
-                .flag("-h, --help", "Say what a command does and takes.")
+                .flag("-h, --help", "Show the help of a command.")
                 .flag("-V, --version", "Print the version.");
     }
 
@@ -234,7 +234,7 @@ public final class Session {
         if (list.isEmpty()) {
             throw new CliException(
                     ExitCode.UNREACHABLE,
-                    cluster.source() + " knows no coordinator now. Name the coordinators with --coordinator.");
+                    cluster.source() + " knows no coordinator now. Give their addresses with --coordinator.");
         }
         return list.toString();
     }

@@ -71,7 +71,8 @@ class KeyspaceTest {
         String full = "{\"keyspaces\":[{\"name\":\"a\",\"bytes\":97,\"quota_bytes\":100,\"full\":true}]}";
         String unreadable = "{\"keyspaces\":[],\"problems\":[\"not '2GB'\"]}";
 
-        assertThat(checkHealthy("{\"keyspaces\":[],\"problems\":[]}", "table").exit()).isZero();
+        assertThat(checkHealthy("{\"keyspaces\":[],\"problems\":[]}", "table").exit())
+                .isZero();
         assertThat(checkHealthy(full, "table"))
                 .matches(ran -> ran.exit() == 1 && ran.out().contains("- keyspace a has used 97 % of its quota"));
         assertThat(checkHealthy(unreadable, "json"))
