@@ -46,6 +46,9 @@ public final class KeyspaceLine {
 
     /** Full keyspaces and unreadable declarations. They fail {@code status --check}, though the cluster is healthy. */
     public static List<String> problems(JsonValue list) {
+        if (!list.has("keyspaces")) {
+            return List.of();
+        }
         List<String> problems = new ArrayList<>();
         for (JsonValue keyspace : list.path("keyspaces")) {
             if (keyspace.path("full").asBoolean()) {
