@@ -12,7 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
+import com.google.protobuf.ByteString;
+import dev.ashlar.etcd.proto.Joining;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
 
@@ -92,6 +99,70 @@ final class KvFixture implements AutoCloseable {
     void run(List<KvSubmission> submissions) throws IOException {
         shard.apply(entry(++index, submissions));
         shard.endOfTurn();
+    }
+
+    /**
+     * Applies a command of etcd's API as one entry.
+     *
+     * @throws EtcdException when it is refused
+     */
+    Applied etcd(KeyspaceCommand.Builder command) throws IOException {
+        List<Applied> responses = new ArrayList<>();
+        List<EtcdException> refusals = new ArrayList<>();
+        KeyspaceSubmission submission =
+                new KeyspaceSubmission(command.setStampMs(nowMs).build(), new KeyspaceSubmission.Callback() {
+                    @Override
+                    public void applied(Applied response) {
+                        responses.add(response);
+                    }
+
+                    @Override
+                    public void refused(EtcdException error) {
+                        refusals.add(error);
+                    }
+
+                    @Override
+                    public void failed(Command.Failure failure) {
+                        throw new AssertionError("failed: " + failure);
+                    }
+                });
+        run(submission);
+        if (!refusals.isEmpty()) {
+            throw refusals.getFirst();
+        }
+        return responses.getFirst();
+    }
+
+    /** As {@link #etcd}, but returns the text of the refusal; empty when there is none. */
+    String refusal(KeyspaceCommand.Builder command) throws IOException {
+        try {
+            etcd(command);
+            return "";
+        } catch (EtcdException refused) {
+            return refused.getMessage();
+        }
+    }
+
+    void run(Command command) throws IOException {
+        shard.apply(new LogEntry(++index, List.of(command.bytes()), List.of(command)));
+        shard.endOfTurn();
+    }
+
+    /** Revision of the keyspace {@code default}. */
+    long etcdRevision() {
+        return shard.keyspaces().get(Keyspaces.DEFAULT).orElseThrow().revision();
+    }
+
+    /** Does what a leader at data format 3 does to give both APIs the same keys. */
+    void join() throws IOException {
+        etcd(KeyspaceCommand.newBuilder().setJoining(Joining.getDefaultInstance()));
+        try (KvView view = shard.view()) {
+            KeyDifferences search = new KeyDifferences(view);
+            for (List<ByteString> keys = search.next(); !keys.isEmpty(); keys = search.next()) {
+                etcd(KeyspaceCommand.newBuilder().setJoining(Joining.newBuilder().addAllKeys(keys)));
+            }
+        }
+        etcd(KeyspaceCommand.newBuilder().setJoining(Joining.newBuilder().setComplete(true)));
     }
 
     static LogEntry entry(long index, List<KvSubmission> submissions) {

@@ -53,4 +53,25 @@ class PinnedApplyTest {
                     .isEqualTo(revision + " " + checksum);
         }
     }
+
+    /** The numbers are those of release 0.1.0. The two APIs are joined after a third of the entries. */
+    @ParameterizedTest
+    @CsvSource({"1, 379, 8e5ee67cb71f4721", "2, 351, b635c3299aecc156", "3, 336, 3acac18fb5d64000"})
+    void bothApisGiveTheBytesOfFormat3(long seed, long revision, String checksum) throws IOException {
+        try (KvFixture kv = new KvFixture(6, 2000)) {
+            EtcdSamples etcd = new EtcdSamples(seed);
+            for (List<KvSubmission> entry : new Samples(seed, 3).entries(ENTRIES, NOBODY)) {
+                kv.run(entry);
+                kv.refusal(etcd.command(kv.etcdRevision()));
+                kv.refusal(etcd.command(kv.etcdRevision()));
+                if (kv.index == ENTRIES) {
+                    kv.join();
+                }
+            }
+
+            assertThat(kv.etcdRevision() + " " + Long.toHexString(kv.shard.checksum().checksum()))
+                    .as("see the comment of this class before you write another number here")
+                    .isEqualTo(revision + " " + checksum);
+        }
+    }
 }
