@@ -94,6 +94,7 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
     delete:
       operationId: delete
       summary: Delete a key
@@ -239,6 +240,7 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
   /v1/watch:
     get:
       operationId: watch
@@ -671,6 +673,10 @@ components:
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
+    full:
+      description: 'The keyspace default has reached its quota; nothing was changed: keyspace_full'
+      content:
+        application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unknown:
       description: 'The outcome is unknown, the write may take effect or not: timeout'
       content:
@@ -741,7 +747,7 @@ components:
         detail: {type: string}
         code:
           type: string
-          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, timeout]
+          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, timeout, keyspace_full]
         owner: {type: string, description: Who holds the lock; with locked}
         fencing_token: {type: integer, format: int64, description: Of the holder; with locked}
         expires_in_ms: {type: integer, format: int64, description: When it becomes free at the latest; with locked}
@@ -760,6 +766,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/Item'}
         cursor: {type: [string, 'null'], description: For the next page; null on the last}
+        omitted: {type: boolean, description: "True when the page passed over keys of etcd's API whose names are not UTF-8 or too long; otherwise absent"}
     Item:
       type: object
       required: [key, revision, content_type]

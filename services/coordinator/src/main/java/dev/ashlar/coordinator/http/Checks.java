@@ -10,6 +10,7 @@ import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.error.ApiException;
@@ -93,9 +94,7 @@ final class Checks {
                 check.index(),
                 check.revision(),
                 text("checksum", check.checksum()),
-                damage.length() > Limits.EVENT_REASON_CHARS_MAX
-                        ? damage.substring(0, Limits.EVENT_REASON_CHARS_MAX)
-                        : damage);
+                shortened(damage));
     }
 
     private static ReplicaReport valid(ReplicaReport report) {
@@ -110,7 +109,12 @@ final class Checks {
                 report.lagEntries(),
                 report.revision(),
                 report.membersIndex(),
-                list("members", report.members(), Limits.HEARTBEAT_ITEMS_MAX));
+                list("members", report.members(), Limits.HEARTBEAT_ITEMS_MAX),
+                new ShardFormat(report.data().format(), shortened(report.data().migration())));
+    }
+
+    private static String shortened(String reason) {
+        return reason.substring(0, Math.min(reason.length(), Limits.EVENT_REASON_CHARS_MAX));
     }
 
     /** A parameter that is a number, at least {@code min} and at most {@code max}. */

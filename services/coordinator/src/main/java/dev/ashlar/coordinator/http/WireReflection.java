@@ -20,6 +20,7 @@ import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
@@ -80,6 +81,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             ReplicaRecord.class,
             ReplicaReport.class,
             Settings.class,
+            ShardFormat.class,
             ShardInfo.class,
             ShardRecord.class,
             StoreId.class,

@@ -17,6 +17,7 @@ import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.ReplicaRole;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
@@ -315,8 +316,10 @@ public final class Observations {
         // to lag until the new leader reports.
         long commitIndex = leads ? report.commitIndex() : before == null ? 0 : before.commitIndex();
         long revision = leads ? report.revision() : same ? before.revision() : 0;
+        ShardFormat data = leads || before == null ? report.data() : before.data();
         leaders.put(
                 report.shard(),
-                new LeaderSeen(named, report.term(), same ? before.sinceMs() : nowMs, nowMs, commitIndex, revision));
+                new LeaderSeen(
+                        named, report.term(), same ? before.sinceMs() : nowMs, nowMs, commitIndex, revision, data));
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
@@ -35,7 +36,8 @@ public final class ClusterViews {
                 shard.preferredLeader(),
                 leader.map(LeaderSeen::replica).orElse(0L),
                 leader.map(LeaderSeen::term).orElse(0),
-                leader.map(LeaderSeen::revision).orElse(0L));
+                leader.map(LeaderSeen::revision).orElse(0L),
+                leader.map(LeaderSeen::data).orElse(ShardFormat.UNKNOWN));
     }
 
     /**

@@ -8,6 +8,9 @@ public final class Limits {
     /** A value, in bytes (setting {@code ashlar.value-bytes-max} may lower it). Beyond it: {@code value_too_large}. */
     public static final int VALUE_BYTES_MAX = 1 << 20;
 
+    /** Bytes of a value that a read may find: etcd's API writes larger values than {@code /v1/kv} does. */
+    public static final int STORED_VALUE_BYTES_MAX = 3 << 19;
+
     /** A Content-Type that is stored with a value, in bytes. Beyond it: {@code invalid_argument}. */
     public static final int CONTENT_TYPE_BYTES_MAX = 256;
 

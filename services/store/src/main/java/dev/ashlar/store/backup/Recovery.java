@@ -26,9 +26,10 @@ import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.engine.OfflineReplay;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvView;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.membership.MapState;
 
 /**
@@ -170,7 +171,7 @@ public final class Recovery {
         if (!Files.isDirectory(state)) {
             return OptionalLong.empty();
         }
-        try (KvStateMachine machine = KvStateMachine.open(resources, new RecentMetas(), state)) {
+        try (KvStateMachine machine = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), state)) {
             return OptionalLong.of(machine.appliedIndex());
         } catch (IOException damaged) {
             return OptionalLong.empty();
@@ -184,7 +185,7 @@ public final class Recovery {
                 .filter(copy -> copy.tail().equals(furthest))
                 .findFirst()
                 .orElseThrow();
-        KvStateMachine machine = KvStateMachine.open(resources, new RecentMetas(), best.state());
+        KvStateMachine machine = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), best.state());
         try {
             long replayed = best.disk().replay().replay(shard, machine);
             if (machine.appliedIndex() < furthest.index()) {

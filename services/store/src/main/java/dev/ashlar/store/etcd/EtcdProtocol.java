@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -178,6 +179,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     private static Result<Future<byte[]>> refusal(int shard, EtcdError error, String store) {
         return switch (error) {
             case NO_LEADER -> new Result.Failed<>(Failure.noLeader(shard, "leadership is moving"));
+            case REVOKING -> new Result.Failed<>(new Failure(Failure.Kind.REVOKING, error.text()));
             case JOINING -> new Result.Failed<>(new Failure(Failure.Kind.JOINING, error.text()));
             default -> new Result.Served<>(Future.failedFuture(error.exception()), store);
         };

@@ -21,12 +21,12 @@ import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
-import dev.ashlar.store.kv.KeyDifferences;
 import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.legacy.KeyDifferences;
 import dev.ashlar.store.replica.Replica;
 
 /**
- * Step that makes the keys of {@code /v1/kv} and the keyspace {@code default} one key space (ADR 014), once in a cluster.
+ * Step that makes the keys of {@code /v1/kv} and the keyspace {@code default} one key space, in a cluster at data format 3.
  *
  * <ol>
  *   <li>A cluster with several shards has {@code /v1/kv} in several groups, so the two stay apart there.

@@ -22,10 +22,12 @@ import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Work;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
+import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.etcd.proto.LeaseRevokeResponse;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
@@ -36,6 +38,7 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.MvccKeyspace;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
@@ -44,6 +47,7 @@ import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -118,11 +122,13 @@ class LeaderWork {
     }
 
     /**
-     * Whether this store, as leader, has to do a {@link KeysJoin}. Each write costs more after that, so it waits until the
-     * keyspace is needed: this store serves it, another one has sent a request, or a backup has filled it.
+     * Whether this store, as leader at data format 3, has to do a {@link KeysJoin}. Each write costs more after that, so it waits
+     * until the keyspace is needed: this store serves it, another one has sent a request, or a backup has filled it.
      */
     boolean isJoinDue(Replica replica) {
         return apart(replica)
+                .filter(keyspace -> replicas.format() < KeyTableStatus.FORMAT
+                        && !replica.kv().keyTable().exists())
                 .filter(keyspace -> isDefaultNeeded || keyspace.revision() > Keyspace.FIRST_REVISION)
                 .isPresent();
     }
@@ -255,10 +261,28 @@ class LeaderWork {
                     budget.account(number),
                     replica.kv().responseBytes(command.build()),
                     !asker.isBatched(),
-                    () -> submit(replica, command).map(applied -> encoded(applied, asker)));
+                    () -> submit(replica, command)
+                            .compose(applied -> finished(replica, number, applied))
+                            .map(applied -> encoded(applied, asker)));
         } catch (IOException unreadable) {
             return Future.failedFuture(failure(unreadable));
         }
+    }
+
+    /**
+     * Continues the revocation of a large lease until all its keys are gone. The lease has ended by then, so every failure is an
+     * unknown outcome; the next leader deletes the rest.
+     */
+    private Future<Applied> finished(Replica replica, int number, Applied applied) {
+        if (!MvccKeyspace.isUnfinished(applied)) {
+            return Future.succeededFuture(applied);
+        }
+        return submit(
+                        replica,
+                        KeyspaceCommand.newBuilder().setKeyspace(number).setCleaning(Cleaning.getDefaultInstance()))
+                .recover(failed -> Future.failedFuture(EtcdError.TIMEOUT.exception()))
+                .compose(step -> finished(replica, number, step))
+                .map(last -> new Applied(LeaseRevokeResponse.getDefaultInstance(), last.revision()));
     }
 
     private Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command) {

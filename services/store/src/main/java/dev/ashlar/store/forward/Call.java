@@ -191,6 +191,7 @@ final class Call<Q, R> extends Deadlines.Entry {
     private boolean mayRetry(Result<R> result) {
         return is(result, Failure.Kind.NO_LEADER)
                 || is(result, Failure.Kind.JOINING)
+                || is(result, Failure.Kind.REVOKING)
                 || (is(result, Failure.Kind.UNKNOWN)
                         && pending.stream().noneMatch(request -> protocol.effect(request) == Effect.WRITE));
     }

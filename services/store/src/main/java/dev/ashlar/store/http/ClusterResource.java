@@ -172,7 +172,8 @@ public class ClusterResource {
                 info.preferredLeader(),
                 status.leader().map(Member::replicaId).orElse(0L),
                 status.term(),
-                replica.kv().revision());
+                replica.kv().revision(),
+                replicas.formatOf(replica));
     }
 
     private static List<CoordinatorInfo> coordinators(Registration registration) {

@@ -2,13 +2,12 @@ package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
-import com.google.protobuf.ByteString;
 import org.rocksdb.RocksIterator;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -22,7 +21,9 @@ import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Overlay;
 import dev.ashlar.etcd.state.ResponseSize;
+import dev.ashlar.etcd.state.RowKeys;
 import dev.ashlar.etcd.state.Table;
+import dev.ashlar.etcd.state.Versions;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.RocksStateMachine;
@@ -36,31 +37,55 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     /** Changes of this turn, over the written rows. */
     private final Overlay turn = new Overlay(new Written());
 
-    private final RecentRows recent = new RecentRows();
-
+    private final Table.Changing rows = new Turn();
+    private final Table newest = new Newest();
+    private final RowCache cache;
     private final VisibleKeyspaces visible = new VisibleKeyspaces();
+
     /** Numbers of the keyspaces that were changed in this turn. */
     private final Set<Integer> changed = new HashSet<>();
 
+    /** Number of this shard's state in {@link #cache}. */
+    private int stateInCache;
+
     private Optional<Keyspaces> keyspaces = Optional.empty();
-    private Optional<Keyspace> defaultKeyspace = Optional.empty();
     private volatile Runnable listener;
+
     /** Whether the rows may be newer than {@link #visible} tells. */
     private volatile boolean isWriting;
 
-    protected KeyspaceStateMachine(RocksResources resources, Path directory, int formatVersion) {
-        super(resources, directory, formatVersion);
+    protected KeyspaceStateMachine(
+            RocksResources resources, RowCache cache, Path directory, int firstVersion, int newestVersion) {
+        super(resources, directory, firstVersion, newestVersion);
+        this.cache = cache;
     }
 
     /** Must be called when all rows were replaced. */
-    protected final void loadKeyspaces() throws IOException {
+    protected final void forgetRows() {
         isWriting = true;
         turn.clear();
-        recent.clear();
-        Keyspaces loaded = Keyspaces.load(new Turn());
+        stateInCache = cache.newState();
+    }
+
+    /** The rows as the engine thread sees and changes them. */
+    protected final Table.Changing rows() {
+        return rows;
+    }
+
+    /** The rows as they are written at each moment, for any thread. */
+    protected final Table newestRows() {
+        return newest;
+    }
+
+    /** The rows of a view, for any thread. */
+    protected final Table rowsOf(StateView view) {
+        return new Viewed(view);
+    }
+
+    /** Sets the keyspaces that were loaded from {@link #rows}. */
+    protected final void use(Keyspaces loaded) {
         loaded.list().getKeyspacesList().forEach(entry -> changed.add(entry.getNumber()));
         keyspaces = Optional.of(loaded);
-        defaultKeyspace = loaded.get(Keyspaces.DEFAULT);
     }
 
     /** Must be called before the commands of each entry. */
@@ -83,11 +108,8 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         KeyspaceCommand command = submission == null ? KeyspaceSubmission.read(bytes) : submission.command();
         long nowMs = clock.applyAsLong(command.getStampMs());
         try {
-            Applied answer = keyspaces.orElseThrow().apply(command, nowMs);
+            Applied answer = apply(command, nowMs);
             changed.add(answer.answer() instanceof KeyspaceEntry created ? created.getNumber() : command.getKeyspace());
-            if (command.getKeyspace() == Keyspaces.DEFAULT && defaultKeyspace().isJoined()) {
-                keyspaceChanged(command);
-            }
             if (submission != null) {
                 tellAfterWrite(submission, () -> submission.callback().applied(answer));
             }
@@ -98,18 +120,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         }
     }
 
-    /** Called when a command has changed the keyspace {@code default}, and the subclass has the same keys. */
-    protected abstract void keyspaceChanged(KeyspaceCommand command) throws IOException;
+    /** Applies a command at the shard's time, or throws an {@link EtcdException}. */
+    protected abstract Applied apply(KeyspaceCommand command, long nowMs) throws IOException;
 
-    /** The keyspace {@code default}. */
-    protected final Keyspace defaultKeyspace() {
-        return defaultKeyspace.orElseThrow();
-    }
-
-    /** Has the keyspace {@code default} take over what the subclass has changed. */
-    protected final void followInKeyspace(Map<ByteString, Optional<ByteString>> changes) throws IOException {
-        defaultKeyspace().follow(changes);
-        changed.add(Keyspaces.DEFAULT);
+    /** Must be called when the subclass has changed a keyspace. */
+    protected final void keyspaceChanged(int number) {
+        changed.add(number);
     }
 
     /** Must be called before a turn is written. */
@@ -152,13 +168,13 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         Optional<VisibleKeyspaces.Seen> seen =
                 isWriting ? Optional.empty() : visible.get(number).filter(VisibleKeyspaces.Seen::answers);
         Optional<Applied> found =
-                seen.isEmpty() ? Optional.empty() : KeyRead.at(seen.get().revision(), new Newest(), number, request);
+                seen.isEmpty() ? Optional.empty() : KeyRead.at(seen.get().revision(), newest, number, request);
         return found.isPresent() ? found.get() : readKeyspace(number, keyspace -> keyspace.range(request));
     }
 
     @Override
     public final long responseBytes(KeyspaceCommand command) throws IOException {
-        return ResponseSize.of(new Newest(), command);
+        return ResponseSize.of(newest, command);
     }
 
     /** Runs a read on a view of the shard. */
@@ -175,7 +191,16 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private final class Turn implements Table.Changing {
         @Override
         public Optional<byte[]> get(byte[] key) throws IOException {
-            return turn.get(key);
+            // The cache has no copies of values, and what a command reads must not depend on the cache (S3).
+            Optional<byte[]> row = turn.get(key);
+            return RowKeys.isNewest(key)
+                    ? row.map(bytes -> Arrays.copyOf(bytes, Versions.bytesWithoutValue(bytes)))
+                    : row;
+        }
+
+        @Override
+        public Optional<Head> head(byte[] key, int bytesMax) throws IOException {
+            return turn.head(key, bytesMax);
         }
 
         @Override
@@ -184,16 +209,21 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         }
 
         @Override
+        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+            turn.scanBackward(low, high, visitor);
+        }
+
+        @Override
         public void put(byte[] key, byte[] value) {
             turn.put(key, value);
-            recent.changed(key, Optional.of(value));
+            cache.changed(stateInCache, key, Optional.of(value));
             batch().put(key, value);
         }
 
         @Override
         public void delete(byte[] key) {
             turn.delete(key);
-            recent.changed(key, Optional.empty());
+            cache.changed(stateInCache, key, Optional.empty());
             batch().delete(key);
         }
     }
@@ -202,18 +232,30 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private final class Written implements Table {
         @Override
         public Optional<byte[]> get(byte[] key) throws IOException {
-            Optional<Optional<byte[]>> known = recent.get(key);
-            if (known.isPresent()) {
-                return known.get();
+            Optional<byte[]> known = cache.get(stateInCache, key);
+            if (known != null) {
+                return known;
             }
             Optional<byte[]> row = readWritten(key);
-            recent.read(key, row);
+            cache.read(stateInCache, key, row);
             return row;
+        }
+
+        @Override
+        public Optional<Head> head(byte[] key, int bytesMax) throws IOException {
+            byte[] bytes = new byte[bytesMax];
+            int length = readBeginning(key, bytes);
+            return length < 0 ? Optional.empty() : Optional.of(new Head(bytes, length));
         }
 
         @Override
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
             walkCold(low, high, iterator -> visit(iterator, visitor));
+        }
+
+        @Override
+        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+            walkCold(low, high, iterator -> visitBackward(iterator, visitor));
         }
     }
 
@@ -227,6 +269,11 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         @Override
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
             walk(low, high, true, iterator -> visit(iterator, visitor));
+        }
+
+        @Override
+        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+            walk(low, high, true, iterator -> visitBackward(iterator, visitor));
         }
     }
 
@@ -247,14 +294,27 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
             walk(view, low, high, iterator -> visit(iterator, visitor));
         }
+
+        @Override
+        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+            walk(view, low, high, iterator -> visitBackward(iterator, visitor));
+        }
     }
 
-    /** Visits the rows within the bounds of an iterator. */
+    /** Visits the rows within the bounds of an iterator. It takes no step after the last one, which may pass many tombstones. */
     private static boolean visit(RocksIterator iterator, Table.Visitor visitor) throws IOException {
-        boolean goesOn = true;
-        for (iterator.seekToFirst(); goesOn && iterator.isValid(); iterator.next()) {
-            goesOn = visitor.visit(iterator.key(), iterator.value());
+        iterator.seekToFirst();
+        while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
+            iterator.next();
         }
-        return goesOn;
+        return true;
+    }
+
+    private static boolean visitBackward(RocksIterator iterator, Table.Visitor visitor) throws IOException {
+        iterator.seekToLast();
+        while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
+            iterator.prev();
+        }
+        return true;
     }
 }

@@ -103,7 +103,7 @@ public final class KeyspaceSubmission implements Command {
             case DELETE_RANGE -> command.getDeleteRange().getRangeEnd().isEmpty() ? 1 : Limits.ENTRY_ROWS_MAX;
             case LEASE_REVOKE, LEASE_EXPIRY -> hasFewKeys ? FEW_KEYS : Limits.ENTRY_ROWS_MAX;
             // The list of the keyspaces is one row, but a long one.
-            case CLEANING, CREATION, DELETION, JOINING -> Limits.ENTRY_ROWS_MAX;
+            case CLEANING, CREATION, DELETION, JOINING, MIGRATION -> Limits.ENTRY_ROWS_MAX;
             case RESTORATION -> command.getRestoration().getRowsCount();
             default -> 1;
         };

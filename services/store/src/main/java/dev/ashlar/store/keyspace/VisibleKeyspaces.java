@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
-import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.WritableKeyspace;
 
 /** What readers can see of the keyspaces without a read. The engine thread writes it; any thread may read. */
 public final class VisibleKeyspaces {
@@ -22,7 +22,7 @@ public final class VisibleKeyspaces {
      * @param auth users and roles
      * @param isJoined whether {@code /v1/kv} has the same keys
      * @param isBeingRestored whether parts of a backup are still to come
-     * @param answers whether reads are answered: the keyspace is neither being restored nor being joined
+     * @param answers whether reads are answered: no restore, join or revocation is in progress
      */
     public record Seen(
             long revision, long bytes, AuthRow auth, boolean isJoined, boolean isBeingRestored, boolean answers) {
@@ -87,13 +87,13 @@ public final class VisibleKeyspaces {
         index = appliedIndex;
     }
 
-    private static Seen seen(Keyspace keyspace) {
+    private static Seen seen(WritableKeyspace keyspace) {
         return new Seen(
                 keyspace.revision(),
                 keyspace.bytes(),
                 keyspace.auth(),
                 keyspace.isJoined() && !keyspace.isJoining(),
                 keyspace.isBeingRestored(),
-                !keyspace.isBeingRestored() && !keyspace.isJoining());
+                !keyspace.isBeingRestored() && !keyspace.isJoining() && !keyspace.isRevoking());
     }
 }

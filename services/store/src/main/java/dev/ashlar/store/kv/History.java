@@ -18,6 +18,8 @@ import dev.ashlar.raft.state.TurnBatch;
  *   <li>Every mutation adds one event, and the events of one log entry form one row: {@code varint time, varint count},
  *       then for each event its kind, its key, and for a put the item as it is stored. Revisions have no gaps, so the
  *       row's key, the revision of its first event, tells those of all events.
+ *   <li>From data format 4 on, a put has a {@link ValueReference} in place of its item. A row with such events has 0 and its
+ *       size with their values after its time. {@link #read} fills the values in.
  *   <li>The history is part of the applied state: every replica has the same, a snapshot carries it, and a restart
  *       keeps it.
  *   <li>The history keeps the newest events, up to a number, a size and an age by the shard's time. Older events are
@@ -47,7 +49,7 @@ final class History {
         }
     }
 
-    /** Row without its events. */
+    /** Row without its events. {@code bytes} includes the values that it refers to. */
     record RowMeta(long first, long count, long bytes, long timeMs) {}
 
     private static final int PRUNED_PER_ENTRY_MAX = 512;
@@ -55,8 +57,11 @@ final class History {
     /** Limit for one read ahead. Rows are read whole, and the engine thread waits meanwhile. */
     private static final int LOOK_AHEAD_BYTES = 1 << 20;
 
-    /** Maximum length of two varints. */
-    private static final int HEADER_BYTES = 20;
+    /** Maximum length of four varints. */
+    private static final int HEADER_BYTES = 40;
+
+    /** Kind of a put with a {@link ValueReference}, after those of {@link HistoryEvent.Kind}. */
+    private static final int REFERENCE = 4;
 
     private final Window window;
     private final Database database;
@@ -68,6 +73,8 @@ final class History {
     private ByteWriter events = new ByteWriter(1024);
     private long first;
     private long count;
+    private boolean hasReferences;
+    private long referredBytes;
 
     History(Window window, Database database) {
         this.window = window;
@@ -80,6 +87,8 @@ final class History {
         turn.clear();
         events = new ByteWriter(1024);
         count = 0;
+        hasReferences = false;
+        referredBytes = 0;
     }
 
     /** Must be called when the turn was written. */
@@ -87,19 +96,29 @@ final class History {
         turn.clear();
     }
 
-    void put(long revision, byte[] dataRow, byte[] item) {
-        add(HistoryEvent.Kind.PUT, revision, dataRow);
+    void put(long revision, byte[] name, byte[] item) {
+        add(HistoryEvent.Kind.PUT, revision, name);
         events.block(item);
     }
 
-    /** @param row key of a row whose text begins after its first byte */
-    void add(HistoryEvent.Kind kind, long revision, byte[] row) {
+    void put(long revision, byte[] name, ValueReference value) {
+        add(REFERENCE, revision, name);
+        value.write(events);
+        hasReferences = true;
+        referredBytes += value.valueBytes();
+    }
+
+    /** @param name key, or name of a lock */
+    void add(HistoryEvent.Kind kind, long revision, byte[] name) {
+        add(kind.ordinal(), revision, name);
+    }
+
+    private void add(int kind, long revision, byte[] name) {
         if (count++ == 0) {
             first = revision;
         }
-        events.one(kind.ordinal());
-        events.varint(row.length - 1L);
-        events.raw(row, 1, row.length - 1);
+        events.one(kind);
+        events.block(name);
     }
 
     /**
@@ -108,20 +127,26 @@ final class History {
     boolean endOfEntry(ShardCounters counters, TurnBatch batch) throws IOException {
         boolean written = count > 0;
         if (written) {
-            ByteWriter row = new ByteWriter(
-                    ByteWriter.varintBytes(counters.timeMs) + ByteWriter.varintBytes(count) + events.size());
+            int plainBytes = ByteWriter.varintBytes(counters.timeMs) + ByteWriter.varintBytes(count) + events.size();
+            long bytes = plainBytes + referredBytes;
+            ByteWriter row = new ByteWriter(plainBytes + (hasReferences ? 1 + ByteWriter.varintBytes(bytes) : 0));
             row.varint(counters.timeMs);
+            if (hasReferences) {
+                row.varint(0);
+                row.varint(bytes);
+            }
             row.varint(count);
             row.raw(events);
-            byte[] bytes = row.toBytes();
-            batch.put(Rows.history(first), bytes);
-            turn.add(new RowMeta(first, count, bytes.length, counters.timeMs));
+            batch.put(Rows.history(first), row.toBytes());
+            turn.add(new RowMeta(first, count, bytes, counters.timeMs));
             if (counters.historyFirst == 0) {
                 counters.historyFirst = first;
             }
-            counters.historyBytes += bytes.length;
+            counters.historyBytes += bytes;
             events.clear();
             count = 0;
+            hasReferences = false;
+            referredBytes = 0;
         }
         long before = counters.historyBytes;
         prune(counters, batch);
@@ -188,9 +213,7 @@ final class History {
         iterator.seek(Rows.history(from));
         while (at(iterator)) {
             int size = iterator.value(header);
-            ByteReader in = new ByteReader(header, 0, Math.min(size, header.length));
-            long timeMs = in.varint();
-            RowMeta row = Rows.good(in, new RowMeta(Rows.historyFirst(iterator.key()), in.varint(), size, timeMs));
+            RowMeta row = meta(iterator.key(), new ByteReader(header, 0, Math.min(size, header.length)), size);
             metas.add(row);
             bytes += size;
             // Another step would read a block for nothing, or pass over tombstones.
@@ -201,6 +224,14 @@ final class History {
             iterator.next();
         }
         return metas;
+    }
+
+    /** Reads the beginning of a row of {@code size} bytes, up to its events. */
+    private static RowMeta meta(byte[] key, ByteReader in, int size) throws IOException {
+        long timeMs = in.varint();
+        long count = in.varint();
+        long bytes = count == 0 ? in.varint() : size;
+        return Rows.good(in, new RowMeta(Rows.historyFirst(key), count == 0 ? in.varint() : count, bytes, timeMs));
     }
 
     private static boolean at(RocksIterator iterator) {
@@ -222,6 +253,7 @@ final class History {
         if (counters.historyFirst == 0 || after + 1 < counters.historyFirst) {
             return new HistoryRows(rows, counters.revision, true);
         }
+        List<StoredRow> stored = new ArrayList<>();
         long bytes = 0;
         iterator.seekForPrev(Rows.history(after + 1));
         for (long last = after; last < counters.revision && bytes < bytesMax; ) {
@@ -230,17 +262,47 @@ final class History {
             if (!at(iterator)) {
                 throw new IOException("the history has no row for revision " + (last + 1));
             }
-            HistoryRows.Row row = new HistoryRows.Row(Rows.historyFirst(iterator.key()), iterator.value());
-            if (!rows.isEmpty() && row.first() != last + 1) {
+            byte[] value = iterator.value();
+            ByteReader events = new ByteReader(value, 0, value.length);
+            RowMeta row = meta(iterator.key(), events, value.length);
+            if (!stored.isEmpty() && row.first() != last + 1) {
                 throw new IOException("the history has no row for revision " + (last + 1));
             }
-            bytes += row.bytes().length;
-            rows.add(row);
-            last = row.last();
+            bytes += row.bytes();
+            stored.add(new StoredRow(row, events));
+            last = row.first() + row.count() - 1;
             if (last < counters.revision) {
                 iterator.next();
             }
         }
+        ValueReference.Reader values = new ValueReference.Reader(iterator);
+        for (StoredRow row : stored) {
+            rows.add(row.withValues(values));
+        }
         return new HistoryRows(rows, counters.revision, false);
+    }
+
+    /** Row whose events are still to be read. */
+    private record StoredRow(RowMeta meta, ByteReader events) {
+        /** The row as readers and other stores get it: each put with its whole item. */
+        HistoryRows.Row withValues(ValueReference.Reader values) throws IOException {
+            ByteWriter out = new ByteWriter((int) meta.bytes());
+            out.varint(meta.timeMs());
+            out.varint(meta.count());
+            for (long i = 0; i < meta.count(); i++) {
+                int kind = events.one();
+                out.one(kind == REFERENCE ? HistoryEvent.Kind.PUT.ordinal() : kind);
+                out.block(events.block(Limits.KEY_BYTES_MAX));
+                if (kind == REFERENCE) {
+                    ValueReference reference = ValueReference.read(events);
+                    out.varint((long) reference.header().length + reference.valueBytes());
+                    out.raw(reference.header());
+                    out.raw(values.value(reference).toByteArray());
+                } else if (kind == HistoryEvent.Kind.PUT.ordinal()) {
+                    out.block(events.block(Integer.MAX_VALUE));
+                }
+            }
+            return Rows.good(events, new HistoryRows.Row(meta.first(), out.toBytes()));
+        }
     }
 }

@@ -67,8 +67,8 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         if (KINDS[kind] != HistoryEvent.Kind.PUT) {
             return new HistoryEvent(revision, KINDS[kind], key, Optional.empty());
         }
-        byte[] row = in.block(Limits.VALUE_BYTES_MAX + Rows.HEADER_BYTES);
-        return new HistoryEvent(revision, KINDS[kind], key, Optional.of(Rows.item(key, row, row.length, true)));
+        byte[] row = in.block(Limits.STORED_VALUE_BYTES_MAX + Rows.HEADER_BYTES);
+        return new HistoryEvent(revision, KINDS[kind], key, Optional.of(Rows.item(key, row)));
     }
 
     /** Encodes the rows for another store. */

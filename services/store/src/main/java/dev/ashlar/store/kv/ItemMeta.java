@@ -1,11 +1,11 @@
 package dev.ashlar.store.kv;
 
 /** Metadata of a key: the part of its item that applying a command needs, without the value. */
-record ItemMeta(long revision, long createRevision, long expiresAtMs) {
+public record ItemMeta(long revision, long createRevision, long expiresAtMs) {
     /** Metadata of a key that does not exist. */
-    static final ItemMeta ABSENT = new ItemMeta(0, 0, 0);
+    public static final ItemMeta ABSENT = new ItemMeta(0, 0, 0);
 
-    boolean exists() {
+    public boolean exists() {
         return revision != 0;
     }
 }

@@ -2,6 +2,7 @@ package dev.ashlar.store.kv;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.OptionalInt;
 
 import dev.ashlar.etcd.state.Keyspaces;
 
@@ -11,7 +12,13 @@ import dev.ashlar.etcd.state.Keyspaces;
  */
 public final class KeyCounts {
     private final Map<Integer, Long> byKeyspace = new HashMap<>();
+    private OptionalInt keyTable = OptionalInt.empty();
     private long items;
+
+    /** Sets the keyspace whose keys are those of {@code /v1/kv}. */
+    void keyTable(int number) {
+        keyTable = OptionalInt.of(number);
+    }
 
     void add(byte[] row) {
         if (row[0] == Rows.DATA) {
@@ -20,9 +27,9 @@ public final class KeyCounts {
         Keyspaces.keyspaceOfKeyRow(row).ifPresent(number -> byKeyspace.merge(number, 1L, Long::sum));
     }
 
-    /** Keys of {@code /v1/kv}. */
+    /** Keys of {@code /v1/kv}. During a migration, a key that is still stored for each API counts twice. */
     public long items() {
-        return items;
+        return items + (keyTable.isPresent() ? ofKeyspace(keyTable.getAsInt()) : 0);
     }
 
     /** Keys of a keyspace of etcd's API. */

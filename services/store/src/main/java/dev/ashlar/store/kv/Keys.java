@@ -80,6 +80,16 @@ public final class Keys {
         return bytes;
     }
 
+    /** The UTF-8 of a key. */
+    public static byte[] bytes(String key) {
+        return key.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The key with these bytes; empty when {@code /v1/kv} cannot name it, though etcd's API can. */
+    public static String nameOf(byte[] bytes) {
+        return bytes.length > Limits.KEY_BYTES_MAX ? "" : strictUtf8(bytes);
+    }
+
     /** Decodes UTF-8. Returns an empty string when the bytes are not valid. */
     public static String strictUtf8(byte[] bytes) {
         return strictUtf8(bytes, 0, bytes.length);

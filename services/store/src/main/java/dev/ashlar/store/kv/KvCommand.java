@@ -124,6 +124,20 @@ public sealed interface KvCommand {
         }
     }
 
+    /**
+     * Deletes the keys that a leader has found for a range deletion, unless they were written since. Needs data format
+     * {@value KeyTableStatus#FORMAT}.
+     */
+    record DeleteKeys(List<Key> keys) implements KvCommand {
+        /** @param name any bytes, since etcd's API may have written the key */
+        @SuppressWarnings("ArrayRecordComponent") // As in Put.
+        public record Key(byte[] name, long revision) {}
+
+        public DeleteKeys {
+            keys = List.copyOf(keys);
+        }
+    }
+
     /** Acquires a free lock, or prolongs a lock for the owner that holds it. */
     record Lock(String name, String owner, long ttlMs) implements KvCommand {
         public Lock {

@@ -1,5 +1,7 @@
 package dev.ashlar.store.kv;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.common.Limits;
@@ -24,6 +26,7 @@ final class KvCommandCodec {
     private static final int TYPE_EXPIRE_LOCK = 8;
     private static final int TYPE_RAISE = 9;
     private static final int TYPE_FIND_LOCKS = 10;
+    private static final int TYPE_DELETE_KEYS = 11;
 
     private static final int PRE_NONE = 0;
     private static final int PRE_ABSENT = 1;
@@ -114,6 +117,14 @@ final class KvCommandCodec {
                 out.text(afterKey);
                 out.varint(boundary);
             }
+            case KvCommand.DeleteKeys(List<KvCommand.DeleteKeys.Key> keys) -> {
+                out.one(TYPE_DELETE_KEYS);
+                out.varint(keys.size());
+                for (KvCommand.DeleteKeys.Key key : keys) {
+                    out.block(key.name());
+                    out.varint(key.revision());
+                }
+            }
             case KvCommand.Lock(String name, String owner, long ttlMs) -> {
                 out.one(TYPE_LOCK);
                 out.text(name);
@@ -161,6 +172,14 @@ final class KvCommandCodec {
                 String afterKey = in.textOrEmpty(Limits.KEY_BYTES_MAX);
                 long boundary = in.varint();
                 yield in.bad() ? Optional.empty() : Optional.of(new KvCommand.DeleteRange(prefix, afterKey, boundary));
+            }
+            case TYPE_DELETE_KEYS -> {
+                long count = in.varint();
+                List<KvCommand.DeleteKeys.Key> keys = new ArrayList<>();
+                while (keys.size() < Math.min(count, Limits.RANGE_DELETE_KEYS_MAX) && !in.bad()) {
+                    keys.add(new KvCommand.DeleteKeys.Key(in.block(Limits.STORED_VALUE_BYTES_MAX), in.varint()));
+                }
+                yield in.bad() || keys.size() < count ? Optional.empty() : Optional.of(new KvCommand.DeleteKeys(keys));
             }
             case TYPE_LOCK -> {
                 String name = in.text(Limits.KEY_BYTES_MAX);
@@ -275,6 +294,12 @@ final class KvCommandCodec {
                     case KvCommand.FindLocks(String prefix, int max) ->
                         ByteWriter.textBytes(prefix) + ByteWriter.varintBytes(max);
                     case KvCommand.Raise(long revision) -> ByteWriter.varintBytes(revision);
+                    case KvCommand.DeleteKeys(List<KvCommand.DeleteKeys.Key> keys) ->
+                        ByteWriter.varintBytes(keys.size())
+                                + keys.stream()
+                                        .mapToInt(key -> ByteWriter.blockBytes(key.name().length)
+                                                + ByteWriter.varintBytes(key.revision()))
+                                        .sum();
                 };
     }
 

@@ -16,6 +16,11 @@ public final class KvFrames {
     /** Size of an item in a page besides its texts and its value: lengths and numbers, in bytes. */
     private static final int ITEM_BYTES = 40;
 
+    /** Flags of a page. Only a shard of data format 4 sets the second one, so no store of release 0.1.0 meets it. */
+    private static final int MORE = 1;
+
+    private static final int OMITS = 2;
+
     /** Command that another store has sent. */
     public record Sent(KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence) {}
 
@@ -53,7 +58,7 @@ public final class KvFrames {
             bytes += ITEM_BYTES + 3 * item.key().length() + item.contentType().length() + item.value().length;
         }
         ByteWriter out = new ByteWriter(bytes);
-        out.one(page.more() ? 1 : 0);
+        out.one((page.more() ? MORE : 0) | (page.omits() ? OMITS : 0));
         out.varint(page.items().size());
         for (Item item : page.items()) {
             out.text(item.key());
@@ -69,7 +74,8 @@ public final class KvFrames {
     /** Decodes a page; empty when the bytes are not valid. */
     public static Optional<ScanPage> readPage(byte[] bytes) {
         ByteReader in = new ByteReader(bytes, 0, bytes.length);
-        boolean more = in.one() == 1;
+        int flags = in.one();
+        boolean more = (flags & MORE) != 0;
         long count = in.varint();
         List<Item> items = new ArrayList<>();
         while (items.size() < count && !in.bad()) {
@@ -79,9 +85,11 @@ public final class KvFrames {
             long createRevision = in.varint();
             long expiresAtMs = in.varint();
             items.add(new Item(
-                    key, in.block(Limits.VALUE_BYTES_MAX), contentType, revision, createRevision, expiresAtMs));
+                    key, in.block(Limits.STORED_VALUE_BYTES_MAX), contentType, revision, createRevision, expiresAtMs));
         }
-        return in.finished() && !(more && items.isEmpty()) ? Optional.of(new ScanPage(items, more)) : Optional.empty();
+        return in.finished() && !(more && items.isEmpty())
+                ? Optional.of(new ScanPage(items, more, (flags & OMITS) != 0))
+                : Optional.empty();
     }
 
     /** Puts a byte in front that tells what follows. */

@@ -12,7 +12,10 @@ import dev.ashlar.store.keyspace.KeyspaceReader;
  * {@link IOException} means a fault of the disk, or that the replica is closed.
  */
 public interface KvReader extends KeyspaceReader {
-    /** Returns the item of a key. This takes microseconds when the item is in memory, otherwise a read of the disk. */
+    /**
+     * Returns the item of a key, which expires with its ttl or its lease. This takes microseconds when the item is in memory,
+     * otherwise a read of the disk.
+     */
     Optional<Item> get(String key) throws IOException;
 
     /**
@@ -68,6 +71,9 @@ public interface KvReader extends KeyspaceReader {
 
     /** Time when the next key or lock expires, in milliseconds since 1970; {@link Long#MAX_VALUE} when none does. */
     long nextExpiryMs() throws IOException;
+
+    /** The state of the key table as readers can see it. Costs a volatile read. */
+    KeyTableStatus keyTable();
 
     /** Opens a view of the shard's current state, for reading all of it. The caller must close it soon. */
     KvView view() throws IOException;

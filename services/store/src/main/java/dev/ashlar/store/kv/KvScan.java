@@ -2,124 +2,64 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
-import org.rocksdb.RocksIterator;
-
-/**
- * Scan of the items of one page. All bounds become one range of rows {@code [low, high)}: the prefix, {@code from},
- * {@code to} and the last key of the previous page.
- */
+/** Scan of the items of one page. It passes over keys that {@code /v1/kv} cannot name. */
 final class KvScan {
     /** Check that throws when the state is about to be closed or replaced, which waits for scans to end. */
     interface Closing {
         void check() throws IOException;
     }
 
+    private record Found(String name, StoredKey key) {}
+
     private final ScanRequest request;
-    private final byte[] low;
-    private final byte[] high;
-
-    KvScan(ScanRequest request) {
-        this.request = request;
-        byte[] lowest = Rows.key(Rows.DATA, request.prefix());
-        byte[] highest = successor(lowest);
-        if (!request.from().isEmpty()) {
-            lowest = max(lowest, Rows.key(Rows.DATA, request.from()));
-        }
-        if (!request.to().isEmpty()) {
-            highest = min(highest, Rows.key(Rows.DATA, request.to()));
-        }
-        if (request.afterKey().isPresent()) {
-            byte[] after = Rows.key(Rows.DATA, request.afterKey().get());
-            if (request.reverse()) {
-                highest = min(highest, after);
-            } else {
-                // The smallest row above it is the same one with a zero byte at its end.
-                lowest = max(lowest, Arrays.copyOf(after, after.length + 1));
-            }
-        }
-        low = lowest;
-        high = highest;
-    }
-
-    /** Lowest row of the range. */
-    byte[] low() {
-        return low;
-    }
-
-    /** First row above the range. */
-    byte[] high() {
-        return high;
-    }
+    private final int bytesMax;
+    private final Closing closing;
+    private final List<Found> found = new ArrayList<>();
+    private long pageBytes;
+    private boolean more;
+    private boolean omits;
 
     /** @param bytesMax limit for the keys and values of the page; the first item is included whatever its size */
-    ScanPage run(RocksIterator iterator, int bytesMax, Closing closing) throws IOException {
-        List<Item> items = new ArrayList<>();
-        byte[] header = new byte[Rows.HEADER_BYTES];
-        long pageBytes = 0;
-        start(iterator);
-        while (iterator.isValid()) {
-            closing.check();
-            byte[] row = iterator.key();
-            if (Arrays.compareUnsigned(row, low) < 0 || Arrays.compareUnsigned(row, high) >= 0) {
-                break;
-            }
-            int size = iterator.value(header);
-            pageBytes += row.length - 1L + (request.keysOnly() ? 0 : size);
-            if (items.size() == request.limit() || (pageBytes > bytesMax && !items.isEmpty())) {
-                return new ScanPage(items, true);
-            }
-            items.add(item(iterator, Rows.text(row), header, size));
-            if (request.reverse()) {
-                iterator.prev();
-            } else {
-                iterator.next();
-            }
-        }
-        return new ScanPage(items, false);
+    KvScan(ScanRequest request, int bytesMax, Closing closing) {
+        this.request = request;
+        this.bytesMax = bytesMax;
+        this.closing = closing;
     }
 
-    private Item item(RocksIterator iterator, String key, byte[] header, int size) throws IOException {
-        if (request.keysOnly()) {
-            return Rows.item(key, header, Math.min(size, header.length), false);
+    /** Returns the page. A key under a lease expires when its lease does. */
+    ScanPage run(KeySource keys) throws IOException {
+        keys.scan(range(), request.reverse(), this::take);
+        List<Item> items = new ArrayList<>(found.size());
+        for (Found one : found) {
+            items.add(one.key().item(one.name(), keys.endMs(one.key())));
         }
-        return size <= header.length
-                ? Rows.item(key, header, size, true)
-                : Rows.item(key, iterator.value(), size, true);
+        return new ScanPage(items, more, omits);
     }
 
-    private void start(RocksIterator iterator) {
-        if (!request.reverse()) {
-            iterator.seek(low);
-            return;
+    /** All bounds as one range: the prefix, {@code from}, {@code to} and the last key of the previous page. */
+    private NameRange range() {
+        NameRange range = NameRange.ofPrefix(request.prefix()).from(Keys.bytes(request.from()));
+        if (!request.to().isEmpty()) {
+            range = range.before(Keys.bytes(request.to()));
         }
-        iterator.seekForPrev(high);
-        if (iterator.isValid() && Arrays.equals(iterator.key(), high)) {
-            iterator.prev();
+        if (request.afterKey().isPresent()) {
+            byte[] last = Keys.bytes(request.afterKey().get());
+            range = request.reverse() ? range.before(last) : range.after(last);
         }
+        return range;
     }
 
-    /**
-     * Returns the smallest row above every row that begins with {@code prefix}. Its first byte, the kind, is never
-     * 0xff.
-     */
-    static byte[] successor(byte[] prefix) {
-        int last = prefix.length - 1;
-        while (prefix[last] == (byte) 0xff) {
-            last--;
+    private boolean take(StoredKey key) throws IOException {
+        closing.check();
+        String name = Keys.nameOf(key.name());
+        if (name.isEmpty()) {
+            omits = true;
+            return true;
         }
-        byte[] next = Arrays.copyOf(prefix, last + 1);
-        next[last]++;
-        return next;
-    }
-
-    static byte[] max(byte[] a, byte[] b) {
-        return Arrays.compareUnsigned(a, b) >= 0 ? a : b;
-    }
-
-    private static byte[] min(byte[] a, byte[] b) {
-        return Arrays.compareUnsigned(a, b) <= 0 ? a : b;
+        pageBytes += key.name().length + (request.keysOnly() ? 0L : key.storedBytes());
+        more = found.size() == request.limit() || (pageBytes > bytesMax && !found.isEmpty());
+        return !more && found.add(new Found(name, request.keysOnly() ? key.withoutValue() : key));
     }
 }

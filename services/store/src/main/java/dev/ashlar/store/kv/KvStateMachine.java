@@ -5,24 +5,32 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
-import com.google.protobuf.ByteString;
-import org.rocksdb.RocksIterator;
-
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.JoinState;
+import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
+import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.MvccKeyspace;
+import dev.ashlar.etcd.state.Retention;
+import dev.ashlar.etcd.state.Sequencer;
+import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.raft.state.StateView;
 import dev.ashlar.store.keyspace.KeyspaceStateMachine;
+import dev.ashlar.store.keyspace.RowCache;
 
 /**
  * State machine for the keys of one shard, which applies the commands of the log.
@@ -35,23 +43,52 @@ import dev.ashlar.store.keyspace.KeyspaceStateMachine;
  *   <li>A mutation takes the next revision, and a command that changes nothing takes none, so revisions have no gaps.
  * </ol>
  *
- * <p>Everything depends on the log alone (S3). {@link KeyTable} applies commands to keys, and {@link LockTable} to
- * locks. Readers see the changes when a turn, or several of them, have been written.
+ * <p>Everything depends on the log alone (S3). {@link KeyCommands} applies commands to the keys of a
+ * {@link KeyStore}, and {@link LockTable} to locks. A {@link Migration} in the log switches the store to data format 4.
+ * Readers see the changes when a turn, or several of them, have been written.
  */
 public final class KvStateMachine extends KeyspaceStateMachine implements KvReader {
-    /** Version of this layout of rows. */
-    public static final int FORMAT_VERSION = 1;
+    /** Version of the rows of a new state, which every release reads. */
+    private static final int FIRST_VERSION = 1;
 
+    /** Version of the rows once they have a key table. */
+    private static final int KEY_TABLE_VERSION = 2;
+
+    /** Limits of what a shard remembers. All replicas must have the same. */
+    record Windows(long answersMax, long answerMs, History.Window history, Retention.Window versions) {
+        static final Windows DEFAULT = new Windows(
+                Limits.IDEMPOTENCY_KEYS_PER_SHARD_MAX,
+                Limits.IDEMPOTENCY_WINDOW_MS,
+                History.Window.DEFAULT,
+                Retention.Window.DEFAULT);
+
+        /** A table that etcd's API cannot reach keeps versions only for the history. */
+        Retention.Window versionsOf(int keyspace) {
+            return keyspace == Keyspaces.DEFAULT
+                    ? versions
+                    : new Retention.Window(history.ageMs(), history.eventsMax(), history.bytesMax());
+        }
+    }
+
+    private final OlderFormats older;
+    private final Windows windows;
     private final IdempotencyWindow idempotency;
     private final History history;
     private final LockTable locks;
-    private final KeyTable keys;
-    private final TxnRun transactions;
-    private final JoinedKeys joined;
+    private final TxnRun transactions = new TxnRun();
     private final Expiries expiries = new Expiries(new Walks());
 
     private ShardCounters counters = new ShardCounters();
     private boolean countersChanged;
+
+    /** Empty while the shard has an older data format. */
+    private Optional<KeyTableRow> keyTable = Optional.empty();
+
+    private Optional<MvccKeyspace> table = Optional.empty();
+    private KeyStore store;
+    private KeyCommands keys;
+
+    private volatile KeyTableStatus visibleKeyTable = KeyTableStatus.NONE;
     private volatile long visibleRevision;
     private volatile long visibleTimeMs;
     private volatile long visibleHistoryFirst;
@@ -59,54 +96,26 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     /** View at a {@link VerifyCommand}, until it is taken. */
     private final AtomicReference<KvView> dueVerification = new AtomicReference<>();
 
-    private KvStateMachine(
-            RocksResources resources,
-            RecentMetas recent,
-            Path directory,
-            long answersMax,
-            long windowMs,
-            History.Window historyWindow)
+    KvStateMachine(RocksResources resources, RowCache cache, OlderFormats older, Path directory, Windows windows)
             throws IOException {
-        super(resources, directory, FORMAT_VERSION);
+        super(resources, cache, directory, FIRST_VERSION, KEY_TABLE_VERSION);
+        this.older = older;
+        this.windows = windows;
         TurnTable rows = new TurnTable();
-        idempotency = new IdempotencyWindow(rows, answersMax, windowMs);
-        history = new History(historyWindow, walk -> walkCold(walk::run));
+        idempotency = new IdempotencyWindow(rows, windows.answersMax(), windows.answerMs());
+        history = new History(windows.history(), walk -> walkCold(walk::run));
         locks = new LockTable(rows, history, expiries.locks());
-        keys = new KeyTable(new WrittenKeys(), batch(), history, expiries.keys(), recent);
-        transactions = new TxnRun(keys);
-        joined = new JoinedKeys(keys, new Other());
-        keys.listen(joined);
         open();
     }
 
     /**
      * Opens the state of a replica in a directory of its own, or creates it.
      *
-     * @param recent cache that the replicas of a process share; one thread applies the entries of all of them
+     * @param cache cache that the replicas of a process share; one thread applies the entries of all of them
      */
-    public static KvStateMachine open(RocksResources resources, RecentMetas recent, Path directory) throws IOException {
-        return new KvStateMachine(
-                resources,
-                recent,
-                directory,
-                Limits.IDEMPOTENCY_KEYS_PER_SHARD_MAX,
-                Limits.IDEMPOTENCY_WINDOW_MS,
-                History.Window.DEFAULT);
-    }
-
-    /** Opens a state with another idempotency window. All replicas must have the same. */
-    static KvStateMachine open(RocksResources resources, Path directory, long answersMax, long windowMs)
+    public static KvStateMachine open(RocksResources resources, RowCache cache, OlderFormats older, Path directory)
             throws IOException {
-        return open(resources, directory, answersMax, windowMs, History.Window.DEFAULT);
-    }
-
-    /**
-     * Opens a state with another idempotency window and other limits of the history. All replicas must have the same.
-     */
-    static KvStateMachine open(
-            RocksResources resources, Path directory, long answersMax, long windowMs, History.Window historyWindow)
-            throws IOException {
-        return new KvStateMachine(resources, new RecentMetas(), directory, answersMax, windowMs, historyWindow);
+        return new KvStateMachine(resources, cache, older, directory, Windows.DEFAULT);
     }
 
     // ---- Applying entries
@@ -116,11 +125,81 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         Optional<byte[]> row = readWritten(Rows.COUNTERS);
         counters = row.isPresent() ? ShardCounters.read(row.get()) : new ShardCounters();
         countersChanged = false;
-        keys.reset(counters);
+
         idempotency.reset();
         history.reset();
         expiries.reset();
-        loadKeyspaces();
+        forgetRows();
+        keyTable = keyTable(rows());
+        openStore();
+    }
+
+    private static Optional<KeyTableRow> keyTable(Table rows) throws IOException {
+        Optional<byte[]> row = rows.get(Rows.KEY_TABLE);
+        return row.isEmpty() ? Optional.empty() : Optional.of(KeyTableRow.parseFrom(row.get()));
+    }
+
+    /** Opens the keyspaces and the keys by the rules of the shard's data format. */
+    private void openStore() throws IOException {
+        ChangeLog log = new ChangeLog(counters, batch(), history, expiries.keys());
+        Keyspaces keyspaces = keyTable.isEmpty() ? older.keyspaces(rows()) : Keyspaces.load(rows());
+        if (keyTable.isEmpty()) {
+            table = Optional.empty();
+            store = older.store(rows(), keyspaces, log);
+        } else {
+            TableStore complete = new TableStore(keyspaces, keyTable.get(), log);
+            store = keyTable.get().getMigrating() ? older.migrating(rows(), keyTable.get(), complete, log) : complete;
+            table = Optional.of(complete.table());
+            complete.table()
+                    .holdKeysOf(
+                            (Sequencer) store, windows.versionsOf(keyTable.get().getKeyspace()));
+        }
+        keys = new KeyCommands(store, log);
+        use(keyspaces);
+    }
+
+    @Override
+    protected Applied apply(KeyspaceCommand command, long nowMs) throws IOException {
+        if (!command.hasMigration()) {
+            return store.apply(command);
+        }
+        if (keyTable.isEmpty()) {
+            createKeyTable(command.getMigration());
+        }
+        if (store instanceof OlderFormats.Migrating migrating) {
+            setKeyTable(migrating.step());
+            if (!keyTable.orElseThrow().getMigrating()) {
+                table.orElseThrow().join(JoinState.JOINED);
+                openStore();
+            }
+        }
+        keyspaceChanged(Keyspaces.DEFAULT);
+        return new Applied(keyTable.orElse(KeyTableRow.getDefaultInstance()), 0);
+    }
+
+    /** A restore that is in progress ends by the rules that it began with. */
+    private void createKeyTable(Migration migration) throws IOException {
+        int number = migration.getShared() ? Keyspaces.DEFAULT : Keyspaces.UNLISTED;
+        KeyspaceCounters before = Keyspace.counters(rows(), number);
+        if (before.getRestoring()) {
+            throw EtcdError.RESTORING.exception();
+        }
+        raiseFormat(KEY_TABLE_VERSION);
+        setKeyTable(KeyTableRow.newBuilder()
+                .setKeyspace(number)
+                .setFirstSequence(Math.max(1, counters.revision))
+                .setMigrating(true)
+                .setKeysTotal(migration.getKeys())
+                .build());
+        openStore();
+        if (before.getJoin() != JoinState.JOINED) {
+            table.orElseThrow().join(JoinState.JOINING);
+        }
+    }
+
+    private void setKeyTable(KeyTableRow row) {
+        keyTable = Optional.of(row);
+        rows().put(Rows.KEY_TABLE, row.toByteArray());
     }
 
     @Override
@@ -169,7 +248,8 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     private KvResult apply(KvEnvelope envelope) throws IOException {
         KvResult result = answer(envelope);
-        joined.keysChanged();
+        store.endCommand();
+        keyspaceChanged(Keyspaces.DEFAULT);
         return result;
     }
 
@@ -197,13 +277,19 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
                 return refusal.get();
             }
         }
+        Optional<KvResult> closed = keys.refusal(envelope.command());
+        if (closed.isPresent()) {
+            return closed.get();
+        }
         return switch (envelope.command()) {
             case KvCommand.Put put -> keys.put(put);
             case KvCommand.Delete delete -> keys.delete(delete);
             case KvCommand.Expire expire -> keys.expire(expire);
             case KvCommand.Txn txn ->
-                transactions.run(txn, !envelope.idempotencyKey().isEmpty() && !txn.readsOnly());
+                transactions.run(
+                        txn, store.keys(), keys, !envelope.idempotencyKey().isEmpty() && !txn.readsOnly());
             case KvCommand.DeleteRange range -> keys.deleteRange(range);
+            case KvCommand.DeleteKeys deletion -> keys.deleteKeys(deletion);
             case KvCommand.Lock lock -> locks.lock(lock, counters);
             case KvCommand.Unlock unlock -> locks.unlock(unlock, counters);
             case KvCommand.ExpireLock expire -> locks.expire(expire, counters);
@@ -236,7 +322,8 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     @Override
     protected void afterWrite() {
-        keys.written();
+        visibleKeyTable = new KeyTableStatus(
+                keyTable, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE));
         history.written();
         expiries.written();
         keyspacesWritten();
@@ -247,24 +334,6 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         Runnable callback = listener;
         if (changed && callback != null) {
             callback.run();
-        }
-    }
-
-    @Override
-    protected void keyspaceChanged(KeyspaceCommand command) throws IOException {
-        joined.keyspaceChanged(command);
-    }
-
-    /** The keyspace that may have the same keys. */
-    private final class Other implements JoinedKeys.Other {
-        @Override
-        public Keyspace keyspace() {
-            return defaultKeyspace();
-        }
-
-        @Override
-        public void follow(Map<ByteString, Optional<ByteString>> changes) throws IOException {
-            followInKeyspace(changes);
         }
     }
 
@@ -286,24 +355,6 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         }
     }
 
-    /** Written keys, without the changes of this turn. */
-    private final class WrittenKeys implements KeyTable.Database {
-        @Override
-        public int readBeginning(byte[] key, byte[] into) throws IOException {
-            return KvStateMachine.this.readBeginning(key, into);
-        }
-
-        @Override
-        public Optional<Item> get(String key) throws IOException {
-            return KvStateMachine.this.get(key);
-        }
-
-        @Override
-        public RangeMatches find(RangeMatches search) throws IOException {
-            return walkCold(search.low(), search.high(), search::find);
-        }
-    }
-
     /** Searches over written rows, which do not evict cached blocks that others need. */
     private final class Walks implements Expiries.Database {
         @Override
@@ -315,9 +366,45 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     // ---- Reading
 
     @Override
+    public KeyTableStatus keyTable() {
+        return visibleKeyTable;
+    }
+
+    @Override
     public Optional<Item> get(String key) throws IOException {
-        Optional<byte[]> row = readWritten(Rows.key(Rows.DATA, key));
-        return row.isEmpty() ? Optional.empty() : Optional.of(Rows.item(key, row.get(), row.get().length, true));
+        KeyTableStatus status = visibleKeyTable;
+        try {
+            // Without a view, a miss in the old rows proves nothing: the key may just have moved.
+            Optional<Item> found = get(
+                    status.isComplete()
+                            ? new TableSource(newestRows(), status.row().orElseThrow())
+                            : older.keys(newestRows()),
+                    key);
+            if (found.isPresent() || status.isComplete()) {
+                return found;
+            }
+        } catch (TableSource.MissingValueException replaced) {
+            // A view has the value of the version that it has.
+        }
+        try (StateView view = openView()) {
+            return get(keysOf(view), key);
+        }
+    }
+
+    private static Optional<Item> get(KeySource keys, String key) throws IOException {
+        Optional<StoredKey> found = keys.get(Keys.bytes(key));
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.get().item(key, keys.endMs(found.get())));
+    }
+
+    /** The keys of a view, in the data format that it has. */
+    KeySource keysOf(StateView view) throws IOException {
+        Table rows = rowsOf(view);
+        Optional<KeyTableRow> row = keyTable(rows);
+        if (row.isEmpty()) {
+            return older.keys(rows);
+        }
+        KeySource moved = new TableSource(rows, row.get());
+        return row.get().getMigrating() ? older.keys(rows, row.get(), moved) : moved;
     }
 
     @Override
@@ -332,7 +419,8 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     public KvResult.HeldLocks heldLocks(KvCommand.FindLocks question, long nowMs) throws IOException {
         long timeMs = visibleTimeMs;
         byte[] low = Rows.key(Rows.LOCK, question.prefix());
-        byte[] high = KvScan.successor(low);
+        byte[] high = low.clone();
+        high[high.length - 1]++; // Neither the kind of a row nor UTF-8 has a byte 0xff.
         return walk(low, high, false, iterator -> {
             List<HeldLock> found = new ArrayList<>();
             for (iterator.seek(low);
@@ -353,72 +441,31 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     @Override
     public ScanPage scan(ScanRequest request, int bytesMax) throws IOException {
-        KvScan scan = new KvScan(request);
-        return Arrays.compareUnsigned(scan.low(), scan.high()) >= 0
-                ? ScanPage.EMPTY
-                : walk(scan.low(), scan.high(), true, iterator -> scan.run(iterator, bytesMax, this::checkNotClosing));
+        try (StateView view = openView()) {
+            return new KvScan(request, bytesMax, this::checkNotClosing).run(keysOf(view));
+        }
     }
 
     @Override
     public RangeKeys rangeKeys(KvCommand.DeleteRange range) throws IOException {
         // The revision is read before the search, so that keys which are written during the search stay.
         long boundary = range.boundary() == 0 ? visibleRevision : range.boundary();
-        RangeMatches search = new RangeMatches(range, Map.of());
-        return Arrays.compareUnsigned(search.low(), search.high()) >= 0
-                ? new RangeKeys(List.of(), boundary, "")
-                : walk(search.low(), search.high(), false, search::find).found(boundary);
+        try (StateView view = openView()) {
+            RangeMatches found = RangeMatches.find(keysOf(view), range);
+            return new RangeKeys(found.matches(), boundary, found.lastKey());
+        }
     }
 
     @Override
     public KvResult read(KvCommand.Txn txn) throws IOException {
         try (StateView view = openView()) {
-            return new TxnRun(new KeysOfView(view)).run(txn, false);
+            return new TxnRun().run(txn, keysOf(view), new TxnRun.NoWrites(countersOf(view).revision), false);
         }
     }
 
-    /** Keys at one moment, for a transaction that only reads. */
-    private final class KeysOfView implements TxnRun.Keyspace {
-        private final StateView view;
-
-        KeysOfView(StateView view) {
-            this.view = view;
-        }
-
-        @Override
-        public ItemMeta meta(String key) throws IOException {
-            byte[] meta = new byte[Rows.META_BYTES];
-            int size = readBeginning(view, Rows.key(Rows.DATA, key), meta);
-            return size < 0 ? ItemMeta.ABSENT : Rows.meta(meta, Math.min(size, meta.length));
-        }
-
-        @Override
-        public int valueBytes(String key) throws IOException {
-            byte[] header = new byte[Rows.HEADER_BYTES];
-            int size = readBeginning(view, Rows.key(Rows.DATA, key), header);
-            return size < 0 ? -1 : Rows.valueBytes(header, Math.min(size, header.length), size);
-        }
-
-        @Override
-        public Optional<Item> item(String key) throws IOException {
-            Optional<byte[]> row = KvStateMachine.this.read(view, Rows.key(Rows.DATA, key));
-            return row.isEmpty() ? Optional.empty() : Optional.of(Rows.item(key, row.get(), row.get().length, true));
-        }
-
-        @Override
-        public long revision() throws IOException {
-            Optional<byte[]> row = KvStateMachine.this.read(view, Rows.COUNTERS);
-            return row.isEmpty() ? 0 : ShardCounters.read(row.get()).revision;
-        }
-
-        @Override
-        public KvResult.Written write(KvCommand.Put put) {
-            throw new IllegalStateException("this transaction only reads");
-        }
-
-        @Override
-        public long delete(String key) {
-            throw new IllegalStateException("this transaction only reads");
-        }
+    private ShardCounters countersOf(StateView view) throws IOException {
+        Optional<byte[]> row = read(view, Rows.COUNTERS);
+        return row.isPresent() ? ShardCounters.read(row.get()) : new ShardCounters();
     }
 
     @Override
@@ -470,11 +517,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     public KvView view() throws IOException {
         StateView view = openView();
         try {
-            ShardCounters then = walk(view, iterator -> {
-                iterator.seek(Rows.COUNTERS);
-                boolean counted = iterator.isValid() && Arrays.equals(iterator.key(), Rows.COUNTERS);
-                return counted ? ShardCounters.read(iterator.value()) : new ShardCounters();
-            });
+            ShardCounters then = countersOf(view);
             return new KvView(this, view, 0, then.revision, then.timeMs);
         } catch (IOException | RuntimeException e) {
             view.close();
@@ -482,22 +525,9 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         }
     }
 
-    ItemMeta meta(StateView view, String key) throws IOException {
-        return new KeysOfView(view).meta(key);
-    }
-
-    <T> T walkView(StateView view, ViewWalk<T> part) throws IOException {
-        return walk(view, part::walk);
-    }
-
-    StateChecksum checksumOf(StateView view, LongConsumer pace, KeyCounts keys) throws IOException {
-        return checksum(view, pace, keys::add);
-    }
-
-    /** Function that reads rows: {@code Walk} of the base class, for this package. */
-    @FunctionalInterface
-    interface ViewWalk<T> {
-        T walk(RocksIterator iterator) throws IOException;
+    StateChecksum checksumOf(StateView view, LongConsumer pace, KeyCounts counts) throws IOException {
+        keyTable(rowsOf(view)).ifPresent(row -> counts.keyTable(row.getKeyspace()));
+        return checksum(view, pace, counts::add);
     }
 
     /**

@@ -97,6 +97,7 @@ public final class KvSubmission implements Command {
                 txn.compares().size()
                         + Math.max(txn.then().size(), txn.otherwise().size());
             case KvCommand.DeleteRange range -> Limits.RANGE_DELETE_KEYS_MAX;
+            case KvCommand.DeleteKeys deletion -> deletion.keys().size();
             default -> 1;
         };
     }

@@ -2,13 +2,13 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
@@ -32,6 +32,7 @@ public final class KvView implements AutoCloseable {
     private final long index;
     private final long revision;
     private final long timeMs;
+    private Optional<KeySource> source = Optional.empty();
 
     KvView(KvStateMachine shard, StateView view, long index, long revision, long timeMs) {
         this.shard = shard;
@@ -57,32 +58,60 @@ public final class KvView implements AutoCloseable {
     }
 
     /**
-     * Returns the next items in the order of their keys, about a mebibyte of them.
+     * Returns the next items that a backup has, in the order of their keys: about a mebibyte of them. An item expires only by its
+     * own ttl. Keys that {@code /v1/kv} could not write again, and those of a lease that is being revoked, are left out.
      *
      * @param after last key of the previous part; empty for the first part
      * @return an empty list at the end
      */
     public List<Item> items(Optional<String> after) throws IOException {
-        return shard.walkView(view, iterator -> {
-            List<Item> items = new ArrayList<>();
-            long bytes = 0;
-            if (after.isEmpty()) {
-                iterator.seek(new byte[] {Rows.DATA});
-            } else {
-                byte[] last = Rows.key(Rows.DATA, after.get());
-                iterator.seek(Arrays.copyOf(last, last.length + 1));
+        KeySource keys = keys();
+        List<Item> items = new ArrayList<>();
+        Optional<byte[]> last = after.map(Keys::bytes);
+        while (items.isEmpty()) {
+            List<StoredKey> part = part(keys, last.map(NameRange.ALL::after).orElse(NameRange.ALL));
+            if (part.isEmpty()) {
+                break;
             }
-            while (bytes < PART_BYTES
-                    && items.size() < PART_ITEMS
-                    && iterator.isValid()
-                    && iterator.key()[0] == Rows.DATA) {
-                byte[] row = iterator.value();
-                items.add(Rows.item(Rows.text(iterator.key()), row, row.length, true));
-                bytes += row.length;
-                iterator.next();
+            for (StoredKey key : part) {
+                String name = Keys.nameOf(key.name());
+                if (!name.isEmpty() && keys.endMs(key) != TableSource.ENDED_MS) {
+                    items.add(key.item(name, key.meta().expiresAtMs()));
+                }
             }
-            return items;
+            items.removeIf(item -> item.value().length > Limits.VALUE_BYTES_MAX);
+            last = Optional.of(part.getLast().name());
+        }
+        return items;
+    }
+
+    private static List<StoredKey> part(KeySource keys, NameRange range) throws IOException {
+        List<StoredKey> part = new ArrayList<>();
+        long[] bytes = new long[1];
+        keys.scan(range, false, key -> {
+            part.add(key);
+            bytes[0] += key.name().length + (long) key.storedBytes();
+            return bytes[0] < PART_BYTES && part.size() < PART_ITEMS;
         });
+        return part;
+    }
+
+    /** Counts the keys of {@code /v1/kv}, which takes as long as the disk needs. */
+    public long countKeys() throws IOException {
+        long count = 0;
+        for (List<StoredKey> part = part(keys(), NameRange.ALL);
+                !part.isEmpty();
+                part = part(keys(), NameRange.ALL.after(part.getLast().name()))) {
+            count += part.size();
+        }
+        return count;
+    }
+
+    private KeySource keys() throws IOException {
+        if (source.isEmpty()) {
+            source = Optional.of(shard.keysOf(view));
+        }
+        return source.get();
     }
 
     /** The keyspaces of the shard. */
@@ -112,13 +141,14 @@ public final class KvView implements AutoCloseable {
 
     /**
      * Whether a row of a keyspace is the copy of a key with a ttl in {@code /v1/kv}. A backup leaves such copies out, since
-     * they would outlive the key if it expired during the restore.
+     * they would outlive the key if it expired during the restore. A key that is too large to be an item is saved here, without its ttl.
      */
     public boolean isCopyOfExpiringKey(int number, SavedRow row) throws IOException {
-        String name = JoinedKeys.nameOf(row.getKey().getKv().getKey());
+        byte[] name = row.getKey().getKv().getKey().toByteArray();
         return number == Keyspaces.DEFAULT
-                && !name.isEmpty()
-                && shard.meta(view, name).expiresAtMs() != 0
+                && row.hasKey()
+                && row.getKey().getKv().getValue().size() <= Limits.VALUE_BYTES_MAX
+                && keys().get(name).filter(key -> key.meta().expiresAtMs() != 0).isPresent()
                 && isJoined(number);
     }
 
@@ -128,7 +158,7 @@ public final class KvView implements AutoCloseable {
     }
 
     /** The next keys of the keyspace {@code default}, in their order, about a mebibyte of them; empty at the end. */
-    List<KeyValue> defaultKeyspace(ByteString after) throws IOException {
+    public List<KeyValue> defaultKeyspace(ByteString after) throws IOException {
         return shard.readKeyspace(view, Keyspaces.DEFAULT, keyspace -> keyspace.keysAfter(after));
     }
 

@@ -74,7 +74,7 @@ final class LockTable {
         Held after = new Held(token, counters.timeMs + lock.ttlMs(), lock.owner());
         byte[] row = Rows.key(Rows.LOCK, lock.name());
         if (!prolonged) {
-            history.add(HistoryEvent.Kind.LOCKED, token, row);
+            history.add(HistoryEvent.Kind.LOCKED, token, Keys.bytes(lock.name()));
         }
         table.put(row, after.toRow());
         table.put(Rows.lockExpiry(after.expiresAtMs(), lock.name()), Rows.number(token));
@@ -128,7 +128,7 @@ final class LockTable {
 
     private KvResult free(String name, Held held, ShardCounters counters) {
         forget(name, held);
-        history.add(HistoryEvent.Kind.UNLOCKED, ++counters.revision, Rows.key(Rows.LOCK, name));
+        history.add(HistoryEvent.Kind.UNLOCKED, ++counters.revision, Keys.bytes(name));
         return new KvResult.Deleted(counters.revision);
     }
 

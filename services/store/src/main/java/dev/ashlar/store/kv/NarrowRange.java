@@ -1,5 +1,7 @@
 package dev.ashlar.store.kv;
 
+import java.util.List;
+
 import dev.ashlar.common.Limits;
 
 /**
@@ -18,11 +20,16 @@ final class NarrowRange {
     /** @param found keys of this range, as the leader has just found them */
     static KvCommand.DeleteRange of(KvCommand.DeleteRange range, RangeKeys found) {
         boolean isLast = found.lastKey().isEmpty();
-        if (found.deletions().isEmpty()) {
+        List<KvCommand.Delete> deletions = found.deletions();
+        if (deletions.size() < found.keys().size()) {
+            // A key without a name cannot bound the range.
+            return new KvCommand.DeleteRange(range.prefix(), range.afterKey(), found.boundary());
+        }
+        if (deletions.isEmpty()) {
             return isLast ? from(range, range.prefix(), range.prefix() + HIGHEST, found) : range;
         }
-        String first = found.deletions().getFirst().key();
-        String last = found.deletions().getLast().key();
+        String first = deletions.getFirst().key();
+        String last = deletions.getLast().key();
         return from(range, isLast ? commonPrefix(first, last) : range.prefix(), justBefore(first), found);
     }
 

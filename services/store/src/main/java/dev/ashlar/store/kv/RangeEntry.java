@@ -7,8 +7,9 @@ import java.util.Optional;
 import dev.ashlar.raft.Command;
 
 /**
- * Part of a range deletion in the log: one deletion for each key that was found, side by side in one entry, so that
- * readers see all of them or none. Applying the entry looks up these keys and no others, whatever was deleted around
+ * Part of a range deletion in the log: the keys that were found, in one entry, so that readers see all of the deletions or none.
+ * That is one command from data format 4 on, and one for each key before.
+ * Applying the entry looks up these keys and no others, whatever was deleted around
  * them.
  *
  * <p>A key that was written after the search has another revision and stays. The callback gets one result for the whole
@@ -27,7 +28,11 @@ public final class RangeEntry implements Command {
         this.callback = callback;
         this.found = found;
         int known = Math.min(format, KvEnvelope.FORMAT_MAX);
-        for (KvCommand.Delete deletion : found.deletions()) {
+        List<? extends KvCommand> deletions =
+                known >= KeyTableStatus.FORMAT || found.deletions().isEmpty()
+                        ? List.of(new KvCommand.DeleteKeys(found.keys()))
+                        : found.deletions();
+        for (KvCommand deletion : deletions) {
             add(KvEnvelope.of(deletion, known, nowMs, Optional.empty(), Optional.empty()));
         }
         missing = parts.size();
@@ -37,7 +42,12 @@ public final class RangeEntry implements Command {
         parts.add(new KvSubmission(envelope, new KvCallback() {
             @Override
             public void applied(KvResult result) {
-                deleted += result instanceof KvResult.Deleted ? 1 : 0;
+                switch (result) {
+                    case KvResult.Deleted _ -> deleted++;
+                    case KvResult.RangeDeleted part -> deleted += part.deleted();
+                    case KvResult.Rejected _ -> failure = failure.or(() -> Optional.of(Failure.OVERLOADED));
+                    default -> {}
+                }
                 onPartDone();
             }
 
@@ -73,7 +83,7 @@ public final class RangeEntry implements Command {
 
     @Override
     public int rows() {
-        return parts.size();
+        return found.keys().size();
     }
 
     @Override

@@ -4,15 +4,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.state.Numbers;
 
 /**
  * Layout of a shard's rows in its database. The first byte of a row's key tells its kind:
  *
  * <table>
- * <tr><td>{@code d} key</td><td>an item: flags, varint revision, varint age (revision − create revision), [varint
- *     expiry], content type, then the value up to the end. The small fields come first, so that a check of a revision
- *     or a scan of keys copies a few bytes and not the value</td></tr>
+ * <tr><td>{@code d} key</td><td>an {@linkplain #item(ItemMeta, String, byte[]) item}, in data formats 1 to 3</td></tr>
+ * <tr><td>{@code f}</td><td>{@code KeyTableRow}, from data format 4 on</td></tr>
  * <tr><td>{@code h} revision (8 bytes)</td><td>the events of one log entry: {@link History}</td></tr>
  * <tr><td>{@code i} idempotency key</td><td>the answer to a request, see {@link IdempotencyWindow}</td></tr>
  * <tr><td>{@code j} number (8 bytes)</td><td>the order in which answers are deleted</td></tr>
@@ -23,8 +23,8 @@ import dev.ashlar.raft.state.Numbers;
  * <tr><td>{@code x} expiry (8 bytes) key</td><td>varint revision: which keys expire when</td></tr>
  * </table>
  */
-final class Rows {
-    static final byte DATA = 'd';
+public final class Rows {
+    public static final byte DATA = 'd';
     static final byte HISTORY = 'h';
     static final byte ANSWER = 'i';
     static final byte ANSWER_ORDER = 'j';
@@ -32,14 +32,10 @@ final class Rows {
     static final byte EXPIRY = 'x';
     static final byte LOCK_EXPIRY = 'y';
     static final byte[] COUNTERS = {'s'};
+    static final byte[] KEY_TABLE = {'f'};
 
-    /** Length of an item's beginning that always includes its {@link ItemMeta}: flags and three varints of 9 bytes. */
-    static final int META_BYTES = 28;
-    /**
-     * Length of an item's beginning that always includes all but the value: the longest content type has 1 + 2 + 256
-     * bytes.
-     */
-    static final int HEADER_BYTES = META_BYTES + 259;
+    /** Longest item without its value: flags, three varints of 9 bytes, and a content type of 1 + 2 + 256 bytes. */
+    public static final int HEADER_BYTES = 28 + 259;
 
     private static final int FLAG_EXPIRES = 1;
     private static final int EXPIRY_KEY_OFFSET = 1 + Long.BYTES;
@@ -78,11 +74,9 @@ final class Rows {
         return row;
     }
 
-    static byte[] expiry(long expiresAtMs, byte[] dataRow) {
-        byte[] row = new byte[Long.BYTES + dataRow.length];
-        row[0] = EXPIRY;
-        System.arraycopy(Numbers.toBytes(expiresAtMs), 0, row, 1, Long.BYTES);
-        System.arraycopy(dataRow, 1, row, EXPIRY_KEY_OFFSET, dataRow.length - 1);
+    static byte[] expiry(long expiresAtMs, byte[] name) {
+        byte[] row = Arrays.copyOf(numbered(EXPIRY, expiresAtMs), EXPIRY_KEY_OFFSET + name.length);
+        System.arraycopy(name, 0, row, EXPIRY_KEY_OFFSET, name.length);
         return row;
     }
 
@@ -92,7 +86,7 @@ final class Rows {
     }
 
     static byte[] lockExpiry(long expiresAtMs, String name) {
-        byte[] row = expiry(expiresAtMs, key(LOCK, name));
+        byte[] row = expiry(expiresAtMs, name.getBytes(StandardCharsets.UTF_8));
         row[0] = LOCK_EXPIRY;
         return row;
     }
@@ -117,7 +111,11 @@ final class Rows {
         return good(in, value);
     }
 
-    static byte[] item(ItemMeta meta, String contentType, byte[] value) {
+    /**
+     * Encodes an item as histories and stored responses have it: flags, varint revision, varint age (revision − create
+     * revision), [varint expiry], content type, then the value up to the end.
+     */
+    public static byte[] item(ItemMeta meta, String contentType, byte[] value) {
         boolean expires = meta.expiresAtMs() != 0;
         ByteWriter out = new ByteWriter(1
                 + ByteWriter.varintBytes(meta.revision())
@@ -136,33 +134,36 @@ final class Rows {
         return out.toBytes();
     }
 
-    /** Reads the metadata from the beginning of an item: {@link #META_BYTES} of it, or all when it is shorter. */
-    static ItemMeta meta(byte[] beginning, int length) throws IOException {
-        ByteReader in = new ByteReader(beginning, 0, length);
-        return good(in, meta(in));
+    /** Decodes an item. */
+    static Item item(String key, byte[] bytes) throws IOException {
+        StoredKey stored = stored(NOTHING, bytes);
+        return stored.item(key, stored.meta().expiresAtMs());
     }
 
-    /** Reads a whole item, or only its beginning ({@link #HEADER_BYTES}) when the value is not needed. */
-    static Item item(String key, byte[] bytes, int length, boolean withValue) throws IOException {
-        ByteReader in = new ByteReader(bytes, 0, length);
-        ItemMeta meta = meta(in);
-        String contentType = ContentTypes.read(in);
-        byte[] value = withValue ? Arrays.copyOfRange(bytes, in.position(), length) : NOTHING;
-        return good(in, new Item(key, value, contentType, meta.revision(), meta.createRevision(), meta.expiresAtMs()));
+    /** Decodes an item, whose value is copied only when it is read. */
+    public static StoredKey stored(byte[] name, byte[] item) throws IOException {
+        return stored(name, new Table.Head(item, item.length), () -> item);
     }
 
     /**
-     * Returns the length of an item's value.
+     * Decodes an item from its first {@link #HEADER_BYTES}.
      *
-     * @param beginning {@link #HEADER_BYTES} of the item, or all of it when it is shorter
-     * @param length number of those bytes that belong to the item
-     * @param size length of the whole item
+     * @param whole reads the whole item, if the value is needed and is not in the head
      */
-    static int valueBytes(byte[] beginning, int length, int size) throws IOException {
-        ByteReader in = new ByteReader(beginning, 0, length);
-        meta(in);
-        ContentTypes.read(in);
-        return good(in, size - in.position());
+    public static StoredKey stored(byte[] name, Table.Head head, StoredKey.Value whole) throws IOException {
+        int length = head.length();
+        ByteReader in = new ByteReader(head.bytes(), 0, Math.min(length, head.bytes().length));
+        ItemMeta meta = meta(in);
+        String contentType = ContentTypes.read(in);
+        int from = good(in, in.position());
+        return new StoredKey(
+                name,
+                meta,
+                contentType,
+                0,
+                length - from,
+                length,
+                () -> Arrays.copyOfRange(length <= head.bytes().length ? head.bytes() : whole.read(), from, length));
     }
 
     private static final byte[] NOTHING = {};

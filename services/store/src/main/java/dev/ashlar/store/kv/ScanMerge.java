@@ -25,6 +25,7 @@ public final class ScanMerge {
     public static ScanPage merge(ScanRequest request, ScanPage one, ScanPage other) {
         int sign = request.reverse() ? -1 : 1;
         List<Item> items = new ArrayList<>();
+        boolean omits = one.omits() || other.omits();
         long bytes = 0;
         int nextOfOne = 0;
         int nextOfOther = 0;
@@ -32,10 +33,10 @@ public final class ScanMerge {
             boolean oneIsOut = nextOfOne == one.items().size();
             boolean otherIsOut = nextOfOther == other.items().size();
             if ((oneIsOut && one.more()) || (otherIsOut && other.more())) {
-                return new ScanPage(items, true);
+                return new ScanPage(items, true, omits);
             }
             if (oneIsOut && otherIsOut) {
-                return new ScanPage(items, false);
+                return new ScanPage(items, false, omits);
             }
             boolean takesOne = otherIsOut
                     || (!oneIsOut
@@ -49,7 +50,7 @@ public final class ScanMerge {
             Item item = takesOne ? one.items().get(nextOfOne++) : other.items().get(nextOfOther++);
             bytes += sizeBytes(item);
             if (items.size() == request.limit() || (bytes > Limits.SCAN_PAGE_BYTES_MAX && !items.isEmpty())) {
-                return new ScanPage(items, true);
+                return new ScanPage(items, true, omits);
             }
             items.add(item);
         }

@@ -9,8 +9,9 @@ import java.util.Optional;
  * @param items in the order of the scan
  * @param more whether the page ended at its limit of items or bytes, so that further keys may follow its last one; such
  *     a page has at least one item
+ * @param omits whether the scan has passed over keys of etcd's API that {@code /v1/kv} cannot name
  */
-public record ScanPage(List<Item> items, boolean more) {
+public record ScanPage(List<Item> items, boolean more, boolean omits) {
     /** Page without items, when no shard has any. */
     public static final ScanPage EMPTY = new ScanPage(List.of(), false);
 
@@ -18,6 +19,11 @@ public record ScanPage(List<Item> items, boolean more) {
         if (more && items.isEmpty()) {
             throw new IllegalArgumentException("a page without items cannot have more behind it");
         }
+    }
+
+    /** A page that omits nothing. */
+    public ScanPage(List<Item> items, boolean more) {
+        this(items, more, false);
     }
 
     /** Returns the cursor for the next page of a scan in this direction; empty when this page was the last. */

@@ -207,9 +207,9 @@ final class TxnCodec {
 
     private static TxnResult found(ByteReader in) {
         String key = in.text(Limits.KEY_BYTES_MAX);
-        byte[] row = in.block(Limits.VALUE_BYTES_MAX + Rows.HEADER_BYTES);
+        byte[] row = in.block(Limits.STORED_VALUE_BYTES_MAX + Rows.HEADER_BYTES);
         try {
-            return new TxnResult.Got(Optional.of(Rows.item(key, row, row.length, true)));
+            return new TxnResult.Got(Optional.of(Rows.item(key, row)));
         } catch (IOException garbled) {
             in.markBad();
             return new TxnResult.Got(Optional.empty());

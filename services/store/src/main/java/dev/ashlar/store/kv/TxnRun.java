@@ -26,29 +26,31 @@ import dev.ashlar.common.error.ErrorCode;
  * </ol>
  */
 final class TxnRun {
-    /** Keys that transactions work on: those of this turn, on the engine thread, or those of a view. */
-    interface Keyspace {
-        ItemMeta meta(String key) throws IOException;
-
-        /** Returns the length of the key's value without reading it, or -1 when there is no such key. */
-        int valueBytes(String key) throws IOException;
-
-        Optional<Item> item(String key) throws IOException;
-
+    /** The changes of a transaction. */
+    interface Writes {
         KvResult.Written write(KvCommand.Put put) throws IOException;
 
         /** Deletes a key. Returns the revision of the deletion, or 0 when there is no such key. */
         long delete(String key) throws IOException;
 
-        long revision() throws IOException;
+        long revision();
     }
 
-    private final Keyspace keys;
+    /** In place of the changes, for a transaction that only reads a view at this revision. */
+    record NoWrites(long revision) implements Writes {
+        @Override
+        public KvResult.Written write(KvCommand.Put put) {
+            throw new IllegalStateException("this transaction only reads");
+        }
+
+        @Override
+        public long delete(String key) {
+            throw new IllegalStateException("this transaction only reads");
+        }
+    }
+
     private long leftInEntryBytes = Limits.ENTRY_READ_BYTES_MAX;
-
-    TxnRun(Keyspace keys) {
-        this.keys = keys;
-    }
+    private KeySource keys;
 
     /** Must be called before the transactions of each log entry, which has a limit of its own. */
     void beginEntry() {
@@ -56,7 +58,8 @@ final class TxnRun {
     }
 
     /** @param kept whether the answer is stored for its idempotency key */
-    KvResult run(KvCommand.Txn txn, boolean kept) throws IOException {
+    KvResult run(KvCommand.Txn txn, KeySource source, Writes writes, boolean kept) throws IOException {
+        keys = source;
         long comparedBytes = comparedBytes(txn.compares());
         if (comparedBytes > leftInEntryBytes) {
             return entryIsFull();
@@ -82,15 +85,32 @@ final class TxnRun {
         for (TxnOp step : steps) {
             results.add(
                     switch (step) {
-                        case TxnOp.Get(String key) -> new TxnResult.Got(keys.item(key));
+                        case TxnOp.Get(String key) -> new TxnResult.Got(item(key));
                         case TxnOp.Put(KvCommand.Put put) -> {
-                            KvResult.Written written = keys.write(put);
+                            KvResult.Written written = writes.write(put);
                             yield new TxnResult.Written(written.revision(), written.created());
                         }
-                        case TxnOp.Delete(String key) -> new TxnResult.Deleted(keys.delete(key));
+                        case TxnOp.Delete(String key) -> new TxnResult.Deleted(writes.delete(key));
                     });
         }
-        return new KvResult.TxnDone(holds, keys.revision(), List.copyOf(results));
+        return new KvResult.TxnDone(holds, writes.revision(), List.copyOf(results));
+    }
+
+    private Optional<Item> item(String key) throws IOException {
+        Optional<StoredKey> found = keys.get(Keys.bytes(key));
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(found.get().item(key, found.get().meta().expiresAtMs()));
+    }
+
+    /** Returns the length of a key's value, or -1 when there is no such key. */
+    private int valueBytes(String key) throws IOException {
+        Optional<StoredKey> found = keys.get(Keys.bytes(key));
+        if (found.isEmpty()) {
+            return -1;
+        }
+        int known = found.get().valueBytes();
+        return known == StoredKey.UNKNOWN ? found.get().value().read().length : known;
     }
 
     private static KvResult tooLarge(int bytesMax, String where) {
@@ -110,10 +130,14 @@ final class TxnRun {
     private boolean holds(TxnCompare compare) throws IOException {
         return switch (compare) {
             case TxnCompare.Revision(String key, Precondition expected) ->
-                Precondition.holds(expected, keys.meta(key).revision());
+                Precondition.holds(
+                        expected,
+                        keys.get(Keys.bytes(key))
+                                .map(found -> found.meta().revision())
+                                .orElse(0L));
             case TxnCompare.Value(String key, byte[] expected) ->
-                keys.valueBytes(key) == expected.length
-                        && keys.item(key)
+                valueBytes(key) == expected.length
+                        && item(key)
                                 .filter(item -> Arrays.equals(item.value(), expected))
                                 .isPresent();
         };
@@ -124,7 +148,7 @@ final class TxnRun {
         long bytes = 0;
         for (TxnCompare compare : compares) {
             if (compare instanceof TxnCompare.Value(String key, byte[] expected)
-                    && keys.valueBytes(key) == expected.length) {
+                    && valueBytes(key) == expected.length) {
                 bytes += expected.length;
             }
         }
@@ -145,7 +169,7 @@ final class TxnRun {
                 case TxnOp.Delete(String key) -> changed.put(key, 0);
                 case TxnOp.Get(String key) -> {
                     Integer length = changed.get(key);
-                    bytes += length != null ? length : Math.max(0, keys.valueBytes(key));
+                    bytes += length != null ? length : Math.max(0, valueBytes(key));
                 }
             }
         }

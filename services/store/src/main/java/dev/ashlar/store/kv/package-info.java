@@ -11,6 +11,8 @@
  * needs a format of its own ({@link dev.ashlar.common.disk.DataDirectory#FORMAT}), and may be submitted only once the
  * cluster is finalized at that format, since an older store ignores commands that it does not know. So each command
  * names the format by whose rules it is applied. For the changes in format 2 see
- * {@link dev.ashlar.store.kv.IdempotencyWindow#keeps}, for format 3 {@link dev.ashlar.store.keyspace}.
+ * {@link dev.ashlar.store.kv.IdempotencyWindow#keeps}, for format 3 {@link dev.ashlar.store.keyspace}. Format 4 keeps
+ * the keys in the MVCC table of a keyspace ({@link dev.ashlar.store.kv.TableStore}). A command in the log of each shard
+ * switches to it, and {@link dev.ashlar.store.legacy} applies the entries before that one.
  */
 package dev.ashlar.store.kv;

@@ -328,7 +328,9 @@ final class MembershipAgent implements AutoCloseable {
                 identity.diskId(),
                 incarnation,
                 stats.state().word(),
-                replicas.all().stream().map(ReplicaReports::of).toList(),
+                replicas.all().stream()
+                        .map(replica -> ReplicaReports.of(replica, replicas.formatOf(replica)))
+                        .toList(),
                 results,
                 stats.alarms(),
                 stats.dataBytes(),

@@ -166,7 +166,7 @@ final class OrderRunner implements AutoCloseable {
     private Replica replicaToChange(Order order) {
         Replica replica = replica(order);
         Set<ReplicaInfo> decidedFor = Set.copyOf(order.members());
-        Set<ReplicaInfo> now = Set.copyOf(ReplicaReports.of(replica).members());
+        Set<ReplicaInfo> now = Set.copyOf(ReplicaReports.members(replica.group().status()));
         if (!decidedFor.isEmpty() && !now.equals(decidedFor) && !isDone(order, now)) {
             throw new IllegalStateException(
                     "the members of shard " + order.shard() + " have changed since this order was decided");

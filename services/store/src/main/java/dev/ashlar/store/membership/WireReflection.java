@@ -17,6 +17,7 @@ import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
@@ -44,6 +45,7 @@ import dev.ashlar.common.cluster.Timeline;
             ReplicaCheck.class,
             ReplicaInfo.class,
             ReplicaReport.class,
+            ShardFormat.class,
             ShardInfo.class,
             StopRequest.class,
             StoreInfo.class,

@@ -14,6 +14,9 @@ import jakarta.inject.Singleton;
 import io.quarkus.runtime.StartupEvent;
 import org.jboss.logging.Logger;
 
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvSubmission;
 
@@ -58,6 +61,7 @@ public class ExpiryLoop {
             // Every shard gets a turn in each round, so a shard with very many due keys does not delay the others.
             for (Replica replica : replicas.all()) {
                 more |= proposeDue(replica);
+                more |= proposeCleaning(replica);
             }
             more |= keyspaces.proposeDue();
         }
@@ -85,12 +89,29 @@ public class ExpiryLoop {
         }
     }
 
+    /** Has a key table compact and clean while no write does it. Returns whether it took a step. */
+    private static boolean proposeCleaning(Replica replica) {
+        if (!knowsItsTime(replica)) {
+            return false;
+        }
+        KeyTableStatus table = replica.kv().keyTable();
+        long nowMs = replica.nowMs();
+        if (table.nextCleaningMs() > nowMs) {
+            return false;
+        }
+        RoundResults result = new RoundResults(1);
+        KeyspaceCommand.Builder cleaning =
+                KeyspaceRound.cleaning(table.row().orElseThrow().getKeyspace());
+        replica.group().submit(new KeyspaceSubmission(cleaning.setStampMs(nowMs).build(), result));
+        return result.allApplied();
+    }
+
     /**
      * Whether a replica leads and knows the shard's time. A leader that was just elected may not have replayed its log, and
      * then does not. A lease is not required: a leader that was replaced commits nothing, and a leader whose transfer failed
      * has no lease for a while.
      */
-    static boolean knowsItsTime(Replica replica) {
+    public static boolean knowsItsTime(Replica replica) {
         return replica.leads() && replica.group().stalenessMs() != Long.MAX_VALUE;
     }
 }

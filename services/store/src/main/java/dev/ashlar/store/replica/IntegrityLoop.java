@@ -138,8 +138,8 @@ public class IntegrityLoop {
                     HexFormat.of().toHexDigits(sum.checksum()),
                     ""));
             LOG.debugf(
-                    "shard %d at index %d, revision %d: %d rows verified",
-                    replica.shard(), view.index(), view.revision(), sum.entries());
+                    "shard %d at index %d, revision %d: %d rows verified, checksum %x",
+                    replica.shard(), view.index(), view.revision(), sum.entries(), sum.checksum());
         } catch (IOException unreadable) {
             // The state itself remembers the damage, and a replica that was closed in the meantime needs no checksum.
             LOG.warnf("shard %d could not be verified: %s", (Integer) replica.shard(), unreadable.getMessage());

@@ -18,10 +18,11 @@ import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.legacy.OldRevisions;
 
 /**
- * Proposals of the store that leads the keyspaces: the end of expired leases, the compaction of versions that no client
- * compacts, and the cleaning after a compaction or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
+ * Proposals of the store that leads the keyspaces: the end of expired leases, the compactions of data format 3 that no
+ * client asks for, and the cleaning after a compaction or the deletion of a keyspace. The log decides, so a late or repeated proposal does nothing. One thread.
  */
 final class KeyspaceRound {
     private static final Logger LOG = Logger.getLogger(KeyspaceRound.class);
@@ -92,7 +93,7 @@ final class KeyspaceRound {
                 due.stream().anyMatch(command -> command.getKeyspace() == Keyspaces.DEFAULT && command.hasCleaning());
         long oldRevision = keyspaces
                 .get(Keyspaces.DEFAULT)
-                .filter(Seen::isJoined)
+                .filter(seen -> seen.isJoined() && !replica.kv().keyTable().exists())
                 .map(seen -> old.due(seen, isCleaning, nowMs))
                 .orElse(0L);
         if (oldRevision > 0) {
@@ -123,6 +124,9 @@ final class KeyspaceRound {
 
     private static Due due(Replica replica, int number, long fromMs, long nowMs) throws IOException {
         return replica.kv().readKeyspace(number, keyspace -> {
+            if (keyspace.isRevoking()) {
+                return new Due(List.of(cleaning(number)), nowMs);
+            }
             List<KeyspaceCommand.Builder> due = new ArrayList<>();
             for (LeaseExpiry lease : keyspace.dueLeases(fromMs, nowMs, LEASES_MAX)) {
                 due.add(KeyspaceCommand.newBuilder().setKeyspace(number).setLeaseExpiry(lease));
@@ -134,7 +138,7 @@ final class KeyspaceRound {
         });
     }
 
-    private static KeyspaceCommand.Builder cleaning(int number) {
+    static KeyspaceCommand.Builder cleaning(int number) {
         return KeyspaceCommand.newBuilder().setKeyspace(number).setCleaning(Cleaning.getDefaultInstance());
     }
 }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaKind;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 
@@ -14,7 +15,7 @@ import dev.ashlar.raft.Member;
 public final class ReplicaReports {
     private ReplicaReports() {}
 
-    public static ReplicaReport of(Replica replica) {
+    public static ReplicaReport of(Replica replica, ShardFormat data) {
         GroupStatus status = replica.group().status();
         return new ReplicaReport(
                 replica.shard(),
@@ -27,10 +28,11 @@ public final class ReplicaReports {
                 status.lagEntries(),
                 replica.kv().revision(),
                 status.membersIndex(),
-                members(status));
+                members(status),
+                data);
     }
 
-    private static List<ReplicaInfo> members(GroupStatus status) {
+    public static List<ReplicaInfo> members(GroupStatus status) {
         List<ReplicaInfo> members = new ArrayList<>();
         status.voters()
                 .forEach(

@@ -23,6 +23,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ReplicaCheck;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.raft.HostOptions;
 import dev.ashlar.raft.Member;
@@ -62,6 +63,9 @@ public class Replicas {
     private volatile Replica[] byShard = {};
     private volatile RaftHost host;
     private volatile String nodeId = "";
+    /** Why the migration of a shard waits, as this store has found while it led the shard. */
+    private final Map<Integer, String> heldMigrations = new ConcurrentHashMap<>();
+
     private volatile int format = DataDirectory.FORMAT_AT_FIRST;
     private ReplicaStorage storage;
     private Path dataDirectory;
@@ -95,6 +99,16 @@ public class Replicas {
     /** Sets the data format at which the cluster is finalized. Versions that cannot read it refuse the disk by then. */
     public void finalizedAt(int dataFormat) {
         format = dataFormat;
+    }
+
+    /** The data format of a replica's rows, and the progress of its migration. */
+    public ShardFormat formatOf(Replica replica) {
+        return replica.kv().keyTable().format(format, heldMigrations.getOrDefault(replica.shard(), ""));
+    }
+
+    /** Records why the migration of a shard waits; empty when it does not. Returns whether the reason is new. */
+    public boolean holdMigration(int shard, String reason) {
+        return !reason.equals(heldMigrations.put(shard, reason));
     }
 
     /** Whether writes are refused, or replicas cannot start, because the disk is full. */

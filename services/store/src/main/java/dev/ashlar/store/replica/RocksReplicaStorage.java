@@ -13,8 +13,9 @@ import dev.ashlar.raft.engine.MicroRaftHost;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.RocksStateMachine;
 import dev.ashlar.store.config.StoreMemory;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvStateMachine;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 
 /**
  * Storage of replicas on RocksDB, replicated by MicroRaft. All databases share one memory budget, which ends with the
@@ -24,7 +25,7 @@ import dev.ashlar.store.kv.RecentMetas;
 public class RocksReplicaStorage implements ReplicaStorage {
     private final Vertx vertx;
     private final StoreMemory memory;
-    private final RecentMetas recent = new RecentMetas();
+    private final RowCache cache = new RowCache();
     private RocksResources resources;
 
     @Inject
@@ -40,7 +41,7 @@ public class RocksReplicaStorage implements ReplicaStorage {
 
     @Override
     public State openState(Path directory) throws IOException {
-        KvStateMachine machine = KvStateMachine.open(resources(), recent, directory);
+        KvStateMachine machine = KvStateMachine.open(resources(), cache, new Formats1To3(), directory);
         return new State(machine, machine);
     }
 

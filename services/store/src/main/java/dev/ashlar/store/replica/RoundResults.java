@@ -11,13 +11,13 @@ import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvResult;
 
 /** Results of the proposals of one round. */
-final class RoundResults implements KvCallback, KeyspaceSubmission.Callback {
+public final class RoundResults implements KvCallback, KeyspaceSubmission.Callback {
     private static final long WAIT_MS = 500;
 
     private final CountDownLatch missing;
     private volatile boolean anyFailed;
 
-    RoundResults(int count) {
+    public RoundResults(int count) {
         missing = new CountDownLatch(count);
     }
 
@@ -45,8 +45,13 @@ final class RoundResults implements KvCallback, KeyspaceSubmission.Callback {
 
     /** Waits for all results, but not for long if the shard makes no progress. */
     boolean allApplied() {
+        return allApplied(WAIT_MS);
+    }
+
+    /** Waits for all results, at most for this time. */
+    public boolean allApplied(long waitMs) {
         try {
-            return missing.await(WAIT_MS, TimeUnit.MILLISECONDS) && !anyFailed;
+            return missing.await(waitMs, TimeUnit.MILLISECONDS) && !anyFailed;
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             return false;

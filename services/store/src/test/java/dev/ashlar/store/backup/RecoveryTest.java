@@ -31,13 +31,14 @@ import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.raft.wire.Models;
 import dev.ashlar.raft.wire.Operation;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -176,7 +177,10 @@ class RecoveryTest {
         Files.writeString(disk.resolve("map.json"), "{\"cluster_id\":\"c\",\"shards\":1,\"epoch\":1}");
         try (RocksResources resources = new RocksResources(RocksResources.Budget.of(8 << 20, 8 << 20));
                 KvStateMachine state = KvStateMachine.open(
-                        resources, new RecentMetas(), disk.resolve("shards").resolve(SHARD + "-" + replica))) {
+                        resources,
+                        new RowCache(),
+                        new Formats1To3(),
+                        disk.resolve("shards").resolve(SHARD + "-" + replica))) {
             for (long index = 1; index <= applied; index++) {
                 state.apply(new LogEntry(index, List.of(put(index)), List.of()));
             }

@@ -17,6 +17,7 @@ import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
@@ -24,7 +25,7 @@ import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -39,7 +40,8 @@ class ShardExportTest {
     @Test
     void aKeyThatEveryReaderSeesIsInTheBackupHoweverLateItIsHere() throws IOException {
         try (RocksResources resources = new RocksResources(RocksResources.Budget.of(8 << 20, 8 << 20));
-                KvStateMachine shard = KvStateMachine.open(resources, new RecentMetas(), directory.resolve("state"))) {
+                KvStateMachine shard =
+                        KvStateMachine.open(resources, new RowCache(), new Formats1To3(), directory.resolve("state"))) {
             apply(shard, 1, SHARD_TIME_MS, put("expired", 1_000));
             apply(shard, 2, SHARD_TIME_MS, put("session", 60_000));
             apply(shard, 3, SHARD_TIME_MS + 1_000, put("plain", 0));

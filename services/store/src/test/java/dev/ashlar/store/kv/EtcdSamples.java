@@ -1,6 +1,9 @@
 package dev.ashlar.store.kv;
 
+import java.util.Random;
+
 import com.google.protobuf.ByteString;
+
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.Compare;
@@ -15,7 +18,6 @@ import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import java.util.Random;
 
 /** Seeded random commands of etcd's API, on the keys of {@link Samples}. */
 final class EtcdSamples {
@@ -33,14 +35,14 @@ final class EtcdSamples {
         return switch (random.nextInt(16)) {
             case 0 -> command.setDeleteRange(deletion());
             case 1, 2 -> command.setTxn(txn(revision));
-            case 3 ->
-                command.setCompaction(CompactionRequest.newBuilder().setRevision(revision - random.nextInt(20)));
+            case 3 -> command.setCompaction(CompactionRequest.newBuilder().setRevision(revision - random.nextInt(20)));
             case 4 -> command.setCleaning(Cleaning.getDefaultInstance());
             case 5, 6 ->
                 command.setLeaseGrant(
                         LeaseGrantRequest.newBuilder().setID(lease()).setTTL(1 + random.nextInt(9)));
             case 7 -> command.setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease()));
-            case 8 -> command.setLeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().setID(lease()));
+            case 8 ->
+                command.setLeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().setID(lease()));
             case 9 ->
                 random.nextInt(12) == 0
                         ? command.setDeletion(KeyspaceDeletion.newBuilder().setName("team"))

@@ -90,8 +90,7 @@ class IdempotencyTest {
         assertThat(kv.idempotent("reads", reads))
                 .isInstanceOfSatisfying(KvResult.TxnDone.class, done -> assertThat(done.succeeded())
                         .isTrue());
-        // The counters are the only row so far.
-        assertThat(kv.shard.checksum().entries()).isEqualTo(before + 1);
+        assertThat(kv.shard.checksum().entries()).isEqualTo(before);
         KvResult first = kv.idempotent("may write", mayWrite);
         kv.one(put("a", "1"));
         assertThat(kv.idempotent("reads", reads))
@@ -176,14 +175,14 @@ class IdempotencyTest {
         kv.one(put("large", "v".repeat(4 * Limits.IDEMPOTENCY_PLACE_BYTES)));
         long before = kv.shard.checksum().entries();
         kv.idempotent("large", new KvCommand.Txn(List.of(), List.of(txnPut("b"), new TxnOp.Get("large")), List.of()));
-        // The rows are the key, its event, the answer and its five places.
-        assertThat(kv.shard.checksum().entries()).isEqualTo(before + 8);
+        // The rows are the key, its change, its event, the answer and its five places.
+        assertThat(kv.shard.checksum().entries()).isEqualTo(before + 9);
         kv.nowMs += WINDOW_MS;
         kv.one(delete("none"));
         kv.one(delete("none"));
         kv.reopen();
-        // The rows are the key and its event; the history has deleted the event before it.
-        assertThat(kv.shard.checksum().entries()).isEqualTo(before + 1);
+        // The rows are the key, its change and its event; the history has deleted the event before it.
+        assertThat(kv.shard.checksum().entries()).isEqualTo(before + 2);
     }
 
     private static TxnOp txnPut(String key) {

@@ -2,7 +2,6 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,17 +27,13 @@ import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.ChangeQuery;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.raft.Command;
-import dev.ashlar.raft.LogEntry;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A change by either API shows in both, in the same entry of the log. */
+/** The mirror of data format 3: a change by either API shows in both, in the same entry of the log. */
 class JoinedKeysTest {
     private static final long BYTES = 1 << 20;
 
@@ -46,7 +41,7 @@ class JoinedKeysTest {
 
     @BeforeEach
     void open() throws IOException {
-        kv = new KvFixture();
+        kv = new KvFixture(KvFixture.Rules.FORMAT_3);
     }
 
     @AfterEach
@@ -72,41 +67,7 @@ class JoinedKeysTest {
 
     /** Applies a command of etcd's API as one entry. Returns its refusal; empty when there is none. */
     private String etcd(KeyspaceCommand.Builder command) throws IOException {
-        List<String> outcome = new ArrayList<>();
-        KeyspaceSubmission submission =
-                new KeyspaceSubmission(command.setStampMs(kv.nowMs).build(), new KeyspaceSubmission.Callback() {
-                    @Override
-                    public void applied(Applied answer) {
-                        outcome.add("");
-                    }
-
-                    @Override
-                    public void refused(EtcdException error) {
-                        outcome.add(error.getMessage());
-                    }
-
-                    @Override
-                    public void failed(Command.Failure failure) {
-                        outcome.add("failed: " + failure);
-                    }
-                });
-        kv.shard.apply(new LogEntry(++kv.index, List.of(submission.bytes()), List.<Command>of(submission)));
-        kv.shard.endOfTurn();
-        return outcome.getFirst();
-    }
-
-    /** Does what the leader does to join the two. */
-    private void join() throws IOException {
-        assertThat(etcd(command().setJoining(Joining.getDefaultInstance()))).isEmpty();
-        try (KvView view = kv.shard.view()) {
-            KeyDifferences search = new KeyDifferences(view);
-            for (List<ByteString> keys = search.next(); !keys.isEmpty(); keys = search.next()) {
-                assertThat(etcd(command().setJoining(Joining.newBuilder().addAllKeys(keys))))
-                        .isEmpty();
-            }
-        }
-        assertThat(etcd(command().setJoining(Joining.newBuilder().setComplete(true))))
-                .isEmpty();
+        return kv.refusal(command);
     }
 
     private Map<String, String> inEtcd() throws IOException {
@@ -147,7 +108,7 @@ class JoinedKeysTest {
 
     @Test
     void eachChangeShowsInBoth() throws IOException {
-        join();
+        kv.join();
 
         kv.one(KvFixture.put("a", "by http"));
         etcd(command().setPut(etcdPut("b", "by etcd")));
@@ -174,7 +135,7 @@ class JoinedKeysTest {
         etcd(command().setPut(etcdPut("same", "3")));
         long revisionOfSame = etcdRevision();
 
-        join();
+        kv.join();
 
         assertThat(inKv()).isEqualTo(Map.of("both", "http", "http", "1", "etcd", "2", "same", "3"));
         assertThat(inEtcd()).isEqualTo(inKv());
@@ -209,7 +170,7 @@ class JoinedKeysTest {
     /** Regression: such a command applied the last write of etcd's API to {@code /v1/kv} once more. */
     @Test
     void aCommandAboutAnotherKeyspaceChangesNoKey() throws IOException {
-        join();
+        kv.join();
         etcd(command().setPut(etcdPut("key", "old")));
         kv.one(KvFixture.put("key", "new"));
 
@@ -235,7 +196,7 @@ class JoinedKeysTest {
 
     @Test
     void aTransactionHasOneRevision() throws IOException {
-        join();
+        kv.join();
         long before = etcdRevision();
 
         kv.one(new KvCommand.Txn(
@@ -258,7 +219,7 @@ class JoinedKeysTest {
 
     @Test
     void keysWithATtlOrALeaseEndInBoth() throws IOException {
-        join();
+        kv.join();
         kv.one(KvFixture.put("ttl", "1", Precondition.NONE, 1_000));
         etcd(command().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(1)));
         etcd(command().setPut(etcdPut("leased", "2").setLease(7)));
@@ -274,7 +235,7 @@ class JoinedKeysTest {
 
     @Test
     void httpHasNoKeysThatItCouldNotHaveWritten() throws IOException {
-        join();
+        kv.join();
         String large = "x".repeat(Limits.VALUE_BYTES_MAX + 1);
         kv.one(KvFixture.put("grows", "1"));
 
@@ -300,7 +261,7 @@ class JoinedKeysTest {
         for (int i = 0; i < 20; i++) {
             change(random);
         }
-        join();
+        kv.join();
         for (int i = 0; i < 600; i++) {
             change(random);
             if (i % 100 == 50) {

@@ -13,21 +13,43 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.Migration;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.Retention;
 import dev.ashlar.raft.Command;
-import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.store.legacy.Formats1To3;
+import dev.ashlar.store.legacy.KeyDifferences;
 
 /** One shard on a disk of its own, driven as by the engine. */
 final class KvFixture implements AutoCloseable {
     static final long START_MS = 1_800_000_000_000L;
     static final long HISTORY_BYTES_MAX = 20_000;
 
+    /** The data format that new states begin with. */
+    enum Rules {
+        FORMAT_3,
+        /** Format 4 in a cluster with one shard. */
+        SHARED_TABLE,
+        /** Format 4 in a cluster with several shards. */
+        OWN_TABLE
+    }
+
+    /** What the keyspace {@code default} keeps: more than the history of {@code /v1/kv}, as in the product. */
+    static final Retention.Window VERSIONS = new Retention.Window(3_600_000, 10_000, 4 << 20);
+
+    /** The entries that a shard of data format 3 has applied, for replicas that follow its migration. */
+    final List<LogEntry> log = new ArrayList<>();
+
+    private final Rules rules;
     final RocksResources resources = new RocksResources(RocksResources.Budget.of(8 << 20, 8 << 20));
     final Path root;
     private final long answersMax;
@@ -41,6 +63,15 @@ final class KvFixture implements AutoCloseable {
     }
 
     KvFixture(long answersMax, long windowMs) throws IOException {
+        this(answersMax, windowMs, Rules.SHARED_TABLE);
+    }
+
+    KvFixture(Rules rules) throws IOException {
+        this(1000, 60_000, rules);
+    }
+
+    KvFixture(long answersMax, long windowMs, Rules rules) throws IOException {
+        this.rules = rules;
         this.answersMax = answersMax;
         this.windowMs = windowMs;
         root = Files.createTempDirectory("kv");
@@ -48,12 +79,27 @@ final class KvFixture implements AutoCloseable {
     }
 
     KvStateMachine open(String name) throws IOException {
-        return KvStateMachine.open(
+        History.Window history = new History.Window(5 * answersMax, HISTORY_BYTES_MAX, windowMs);
+        KvStateMachine state = new KvStateMachine(
                 resources,
+                new RowCache(),
+                new Formats1To3(),
                 root.resolve(name),
-                answersMax,
-                windowMs,
-                new History.Window(5 * answersMax, HISTORY_BYTES_MAX, windowMs));
+                new KvStateMachine.Windows(answersMax, windowMs, history, VERSIONS));
+        if (rules != Rules.FORMAT_3 && !state.keyTable().exists()) {
+            // Before the first entry and at time 0, so that tests number their entries from 1.
+            byte[] command = new KeyspaceSubmission(
+                            migration(rules == Rules.SHARED_TABLE).build(), null)
+                    .bytes();
+            state.apply(new LogEntry(0, List.of(command), List.of()));
+            state.endOfTurn();
+        }
+        return state;
+    }
+
+    /** A step of the migration to data format 4. */
+    static KeyspaceCommand.Builder migration(boolean isShared) {
+        return KeyspaceCommand.newBuilder().setMigration(Migration.newBuilder().setShared(isShared));
     }
 
     void reopen() throws IOException {
@@ -97,8 +143,7 @@ final class KvFixture implements AutoCloseable {
     }
 
     void run(List<KvSubmission> submissions) throws IOException {
-        shard.apply(entry(++index, submissions));
-        shard.endOfTurn();
+        run(entry(++index, submissions));
     }
 
     /**
@@ -144,7 +189,14 @@ final class KvFixture implements AutoCloseable {
     }
 
     void run(Command command) throws IOException {
-        shard.apply(new LogEntry(++index, List.of(command.bytes()), List.of(command)));
+        run(new LogEntry(++index, List.of(command.bytes()), List.of(command)));
+    }
+
+    private void run(LogEntry entry) throws IOException {
+        if (rules == Rules.FORMAT_3) {
+            log.add(entry);
+        }
+        shard.apply(entry);
         shard.endOfTurn();
     }
 
@@ -159,7 +211,8 @@ final class KvFixture implements AutoCloseable {
         try (KvView view = shard.view()) {
             KeyDifferences search = new KeyDifferences(view);
             for (List<ByteString> keys = search.next(); !keys.isEmpty(); keys = search.next()) {
-                etcd(KeyspaceCommand.newBuilder().setJoining(Joining.newBuilder().addAllKeys(keys)));
+                etcd(KeyspaceCommand.newBuilder()
+                        .setJoining(Joining.newBuilder().addAllKeys(keys)));
             }
         }
         etcd(KeyspaceCommand.newBuilder().setJoining(Joining.newBuilder().setComplete(true)));

@@ -43,7 +43,7 @@ class PinnedApplyTest {
     })
     void theSameLogGivesTheBytesThatItAlwaysGave(int format, long seed, long revision, String checksum)
             throws IOException {
-        try (KvFixture kv = new KvFixture(6, 2000)) {
+        try (KvFixture kv = new KvFixture(6, 2000, KvFixture.Rules.FORMAT_3)) {
             for (List<KvSubmission> entry : new Samples(seed, format).entries(ENTRIES, NOBODY)) {
                 kv.run(entry);
             }
@@ -58,7 +58,7 @@ class PinnedApplyTest {
     @ParameterizedTest
     @CsvSource({"1, 379, 8e5ee67cb71f4721", "2, 351, b635c3299aecc156", "3, 336, 3acac18fb5d64000"})
     void bothApisGiveTheBytesOfFormat3(long seed, long revision, String checksum) throws IOException {
-        try (KvFixture kv = new KvFixture(6, 2000)) {
+        try (KvFixture kv = new KvFixture(6, 2000, KvFixture.Rules.FORMAT_3)) {
             EtcdSamples etcd = new EtcdSamples(seed);
             for (List<KvSubmission> entry : new Samples(seed, 3).entries(ENTRIES, NOBODY)) {
                 kv.run(entry);
@@ -69,7 +69,8 @@ class PinnedApplyTest {
                 }
             }
 
-            assertThat(kv.etcdRevision() + " " + Long.toHexString(kv.shard.checksum().checksum()))
+            assertThat(kv.etcdRevision() + " "
+                            + Long.toHexString(kv.shard.checksum().checksum()))
                     .as("see the comment of this class before you write another number here")
                     .isEqualTo(revision + " " + checksum);
         }

@@ -11,6 +11,7 @@ final class Samples {
 
     private final Random random;
     private final int format;
+    private boolean hasWholeRanges = true;
     private long nowMs = KvFixture.START_MS;
 
     Samples(long seed) {
@@ -23,6 +24,12 @@ final class Samples {
         this.format = format;
     }
 
+    /** Leaves out the deletions of all keys after one, so that other keys of the shard stay. */
+    Samples withoutWholeRanges() {
+        hasWholeRanges = false;
+        return this;
+    }
+
     String key() {
         return KEYS[random.nextInt(KEYS.length)] + (random.nextBoolean() ? "" : random.nextInt(4));
     }
@@ -31,7 +38,7 @@ final class Samples {
         return switch (random.nextInt(12)) {
             case 8 -> new KvCommand.Txn(compares(), ops(), ops());
             case 9 ->
-                random.nextInt(3) > 0
+                random.nextInt(3) > 0 || !hasWholeRanges
                         ? new KvCommand.DeleteRange(
                                 random.nextBoolean() ? "a" : "b/", "", random.nextInt(2) * random.nextInt(90))
                         : new KvCommand.DeleteRange("", key(), 0);

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.store.legacy.Formats1To3;
 
 /**
  * A shard with one key among 60,000 that came and went, as queues and sessions leave it. Each of them is a tombstone, and
@@ -21,7 +23,7 @@ final class ShardOfTombstones implements AutoCloseable {
     /** @param key the one that is left; the others begin with {@code p/} */
     ShardOfTombstones(KvFixture kv, String key) throws IOException {
         this.kv = kv;
-        shard = KvStateMachine.open(resources, new RecentMetas(), kv.root.resolve("tombstones"));
+        shard = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), kv.root.resolve("tombstones"));
         for (int i = 0; i < 60; i++) {
             List<KvCommand> comeAndGo = new ArrayList<>();
             for (int k = 0; k < 1_000; k++) {

@@ -148,55 +148,46 @@ class TxnReadBoundsTest {
     @Test
     void aValueBeyondTheBoundIsNeverRead() throws IOException {
         LargeKeys keys = new LargeKeys();
-        TxnRun run = new TxnRun(keys);
+        TxnRun run = new TxnRun();
         KvCommand.Txn most = (KvCommand.Txn) txn(gets("any", Limits.TXN_OPS_MAX));
-        assertRejected(run.run(most, false), ErrorCode.VALUE_TOO_LARGE);
+        assertRejected(run.run(most, keys, new TxnRun.NoWrites(1), false), ErrorCode.VALUE_TOO_LARGE);
         assertThat(keys.readBytes).isZero();
         for (int i = 0; i < Limits.BATCH_COMMANDS_MAX; i++) {
-            run.run((KvCommand.Txn) txn(gets("any", 2)), false);
+            run.run((KvCommand.Txn) txn(gets("any", 2)), keys, new TxnRun.NoWrites(1), false);
             run.run(
                     new KvCommand.Txn(
                             List.of(new TxnCompare.Value("any", new byte[MIB])), List.of(gets("any", 1)), List.of()),
+                    keys,
+                    new TxnRun.NoWrites(1),
                     false);
         }
         assertThat(keys.readBytes).isLessThanOrEqualTo(Limits.ENTRY_READ_BYTES_MAX);
         run.beginEntry();
-        assertThat(run.run((KvCommand.Txn) txn(gets("any", FIT)), false)).isInstanceOf(KvResult.TxnDone.class);
+        assertThat(run.run((KvCommand.Txn) txn(gets("any", FIT)), keys, new TxnRun.NoWrites(1), false))
+                .isInstanceOf(KvResult.TxnDone.class);
     }
 
     /** Keys with values of 1 MiB each, which count the bytes that are read. */
-    private static final class LargeKeys implements TxnRun.Keyspace {
-        private long readBytes;
+    private static final class LargeKeys implements KeySource {
+        long readBytes;
 
         @Override
-        public ItemMeta meta(String key) {
-            return new ItemMeta(1, 1, 0);
+        public Optional<StoredKey> get(byte[] name) {
+            int bytes = Limits.VALUE_BYTES_MAX;
+            return Optional.of(new StoredKey(name, new ItemMeta(1, 1, 0), ContentTypes.DEFAULT, 0, bytes, bytes, () -> {
+                readBytes += bytes;
+                return new byte[bytes];
+            }));
         }
 
         @Override
-        public int valueBytes(String key) {
-            return MIB;
+        public void scan(NameRange range, boolean reverse, Visitor visitor) {
+            throw new AssertionError("a transaction scans nothing");
         }
 
         @Override
-        public Optional<Item> item(String key) {
-            readBytes += MIB;
-            return Optional.of(new Item(key, new byte[MIB], ContentTypes.DEFAULT, 1, 1, 0));
-        }
-
-        @Override
-        public KvResult.Written write(KvCommand.Put put) {
-            throw new AssertionError("nothing is written");
-        }
-
-        @Override
-        public long delete(String key) {
-            throw new AssertionError("nothing is deleted");
-        }
-
-        @Override
-        public long revision() {
-            return 1;
+        public long endMs(StoredKey key) {
+            return 0;
         }
     }
 }

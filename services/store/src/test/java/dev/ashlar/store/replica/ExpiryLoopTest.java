@@ -20,12 +20,13 @@ import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,7 +47,7 @@ class ExpiryLoopTest {
     @BeforeEach
     void open() throws IOException {
         root = Files.createTempDirectory("expiry");
-        kv = KvStateMachine.open(resources, new RecentMetas(), root.resolve("state"));
+        kv = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), root.resolve("state"));
         LeaderClock clock = new LeaderClock(kv::timeMs, () -> 1_800_000_000_000L, nanos::get);
         replica = new Replica(0, SELF, group, kv, clock);
         loop = new ExpiryLoop(new Replicas() {

@@ -17,12 +17,13 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +45,7 @@ class TimeGoesOnOverLeadersTest {
     @BeforeEach
     void open() throws IOException {
         root = Files.createTempDirectory("time");
-        kv = KvStateMachine.open(resources, new RecentMetas(), root.resolve("state"));
+        kv = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), root.resolve("state"));
         clock = new LeaderClock(kv::timeMs, () -> 1_800_000_000_000L, nanos::get);
     }
 

@@ -14,13 +14,14 @@ import java.util.stream.Stream;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.HistoryRows;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.kv.KvSubmission;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.RecentMetas;
+import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.replica.Replica;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
@@ -41,7 +42,8 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
     ShardsOnDisk(int count) throws IOException {
         super(null, null, null, null);
         for (int shard = 0; shard < count; shard++) {
-            shards.add(KvStateMachine.open(resources, new RecentMetas(), root.resolve("state" + shard)));
+            shards.add(
+                    KvStateMachine.open(resources, new RowCache(), new Formats1To3(), root.resolve("state" + shard)));
         }
     }
 

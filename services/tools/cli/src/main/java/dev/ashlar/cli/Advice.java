@@ -80,6 +80,7 @@ final class Advice {
                     CONFLICT,
                     KEY_TOO_LONG,
                     UNSUPPORTED_MEDIA_TYPE,
+                    KEYSPACE_FULL,
                     TIMEOUT -> "";
         };
     }

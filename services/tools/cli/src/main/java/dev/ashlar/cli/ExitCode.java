@@ -51,6 +51,7 @@ public enum ExitCode {
                     TOO_MANY_REQUESTS,
                     INTERNAL,
                     DISK_FULL,
+                    KEYSPACE_FULL,
                     STALE -> REFUSED;
         };
     }

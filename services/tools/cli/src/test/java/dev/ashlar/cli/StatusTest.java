@@ -91,6 +91,17 @@ class StatusTest {
     }
 
     @Test
+    void aMigrationShowsItsProgress() {
+        String migrating = CLUSTER.replaceFirst(
+                "\\{\"shard\":0,", "{\"shard\":0,\"data\":{\"format\":3,\"migration\":\"512 of 900 keys moved\"},");
+        try (FakeStore busy = new FakeStore().answers(200, migrating)) {
+            assertThat(Ran.ashlar("status", "-e", busy.url()).out())
+                    .containsOnlyOnce("migration")
+                    .contains("shard 0: migration to the new data format: 512 of 900 keys moved");
+        }
+    }
+
+    @Test
     void checkIsForScripts() {
         assertThat(Ran.ashlar("status", "--check", "-e", store.url()).exit()).isEqualTo(1);
     }

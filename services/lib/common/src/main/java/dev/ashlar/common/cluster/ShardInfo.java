@@ -13,4 +13,21 @@ public record ShardInfo(
         long preferredLeader,
         long leaderReplica,
         int term,
-        long revision) {}
+        long revision,
+        ShardFormat data) {
+    public ShardInfo {
+        data = data == null ? ShardFormat.UNKNOWN : data;
+    }
+
+    /** A shard whose data format is unknown. */
+    public ShardInfo(
+            int shard,
+            long epoch,
+            List<ReplicaInfo> replicas,
+            long preferredLeader,
+            long leaderReplica,
+            int term,
+            long revision) {
+        this(shard, epoch, replicas, preferredLeader, leaderReplica, term, revision, ShardFormat.UNKNOWN);
+    }
+}

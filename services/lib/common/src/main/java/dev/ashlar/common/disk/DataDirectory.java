@@ -41,9 +41,9 @@ import java.util.stream.Stream;
 public final class DataDirectory implements AutoCloseable {
     /**
      * The newest format that this version reads. The code that a format has changed describes the change: for formats 2
-     * and 3 see {@code store.kv}.
+     * to 4 see {@code store.kv}.
      */
-    public static final int FORMAT = 3;
+    public static final int FORMAT = 4;
 
     /** The format of a new directory. */
     public static final int FORMAT_AT_FIRST = 1;

@@ -25,7 +25,8 @@ public enum ErrorCode {
     DRAINING(503, "The store is about to stop"),
     DISK_FULL(503, "The disk is full"),
     STALE(503, "The replica is more stale than permitted"),
-    TIMEOUT(504, "The outcome of the write is unknown");
+    TIMEOUT(504, "The outcome of the write is unknown"),
+    KEYSPACE_FULL(507, "The keyspace has reached its quota");
 
     private final int status;
     private final String title;

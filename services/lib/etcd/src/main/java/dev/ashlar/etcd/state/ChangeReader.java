@@ -20,11 +20,11 @@ final class ChangeReader {
     private record Row(long revision, int number, KeyChange change) {}
 
     private final Table table;
-    private final Rows rows;
+    private final RowKeys rows;
     private final Versions versions;
     private final KeyspaceCounters counters;
 
-    ChangeReader(Table table, Rows rows, Versions versions, KeyspaceCounters counters) {
+    ChangeReader(Table table, RowKeys rows, Versions versions, KeyspaceCounters counters) {
         this.table = table;
         this.rows = rows;
         this.versions = versions;
@@ -58,15 +58,18 @@ final class ChangeReader {
     private List<Row> scan(ChangeQuery query) throws IOException {
         List<Row> found = new ArrayList<>();
         long[] bytes = new long[1];
-        table.scan(rows.change(query.revision(), query.change()), rows.end(Rows.CHANGE), (key, value) -> {
-            ByteBuffer place = ByteBuffer.wrap(key, key.length - PLACE_BYTES, PLACE_BYTES);
-            long revision = place.getLong();
-            bytes[0] += value.length + Changes.EVENT_OVERHEAD_BYTES;
-            boolean fits = (found.isEmpty() || bytes[0] <= query.bytesMax())
-                    && (query.change() == 0 || revision == query.revision());
-            found.add(new Row(revision, place.getInt(), fits ? KeyChange.parseFrom(value) : null));
-            return fits;
-        });
+        table.scan(
+                rows.change(query.revision(), query.change()),
+                rows.change(counters.getRevision() + 1, 0),
+                (key, value) -> {
+                    ByteBuffer place = ByteBuffer.wrap(key, key.length - PLACE_BYTES, PLACE_BYTES);
+                    long revision = place.getLong();
+                    bytes[0] += value.length + Changes.EVENT_OVERHEAD_BYTES;
+                    boolean fits = (found.isEmpty() || bytes[0] <= query.bytesMax())
+                            && (query.change() == 0 || revision == query.revision());
+                    found.add(new Row(revision, place.getInt(), fits ? KeyChange.parseFrom(value) : null));
+                    return fits;
+                });
         return found;
     }
 

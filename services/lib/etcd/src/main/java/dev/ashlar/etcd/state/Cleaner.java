@@ -11,7 +11,11 @@ import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
  * Deletion of versions that no read can reach after a compaction: those that were replaced at or before the compacted
- * revision, and deletions before it. A watch from that revision on still gets a deletion at it. One step looks at a bounded number of rows. Engine thread only.
+ * revision, and deletions before it. A watch from that revision on still gets a deletion at it.
+ * One step looks at a bounded number of rows.
+ *
+ * <p>A version that the history of {@code /v1/kv} may still refer to only stops counting for the quota. The cleaning after a
+ * later compaction deletes it. Engine thread only.
  */
 final class Cleaner {
     private static final int ROWS_MAX = 2_000;
@@ -19,14 +23,16 @@ final class Cleaner {
     private record Old(byte[] row, ByteString key, KeyVersion version) {}
 
     private final Table.Changing table;
-    private final Rows rows;
+    private final RowKeys rows;
     private final Versions versions;
+    private final long firstInHistory;
     private long freedBytes;
 
-    Cleaner(Table.Changing table, Rows rows, Versions versions) {
-        this.table = table;
-        this.rows = rows;
-        this.versions = versions;
+    Cleaner(Keyspace keyspace, long firstInHistory) {
+        this.table = keyspace.command;
+        this.rows = keyspace.rows;
+        this.versions = keyspace.versions;
+        this.firstInHistory = firstInHistory;
     }
 
     /**
@@ -36,10 +42,10 @@ final class Cleaner {
      * @return row after which the next step begins; empty when all rows were looked at
      */
     ByteString step(ByteString from, long compacted) throws IOException {
-        byte[] low = from.isEmpty() ? rows.from(Rows.OLDER, ByteString.EMPTY) : Rows.after(from.toByteArray());
+        byte[] low = from.isEmpty() ? rows.from(RowKeys.OLDER, ByteString.EMPTY) : RowKeys.after(from.toByteArray());
         List<Old> found = new ArrayList<>();
-        table.scan(low, rows.end(Rows.OLDER), (row, value) -> {
-            found.add(new Old(row, Rows.keyOfOlder(row), Versions.version(value)));
+        table.scan(low, rows.end(RowKeys.OLDER), (row, value) -> {
+            found.add(new Old(row, RowKeys.keyOfOlder(row), Versions.version(value)));
             return found.size() < ROWS_MAX;
         });
         boolean last = found.size() < ROWS_MAX;
@@ -50,15 +56,10 @@ final class Cleaner {
             if (old.version().getModRevision() > compacted) {
                 continue;
             }
-            boolean replacedByNext =
-                    i + 1 < found.size() && found.get(i + 1).key().equals(old.key());
-            long replacedAt = replacedByNext ? found.get(i + 1).version().getModRevision() : newestRevision(old.key());
+            Optional<Old> next = i + 1 < found.size() ? Optional.of(found.get(i + 1)) : Optional.empty();
             boolean deletion = old.version().getDeleted() && old.version().getModRevision() < compacted;
-            if (deletion || replacedAt <= compacted) {
-                freedBytes += old.version().getBytes();
-                table.delete(old.row());
-                table.delete(rows.change(
-                        old.version().getModRevision(), old.version().getChange()));
+            if (deletion || replacedAt(old, next) <= compacted) {
+                free(old);
             }
         }
         return last
@@ -71,8 +72,25 @@ final class Cleaner {
         return freedBytes;
     }
 
-    private long newestRevision(ByteString key) throws IOException {
-        Optional<KeyVersion> newest = versions.newest(key);
-        return newest.map(KeyVersion::getModRevision).orElse(Long.MAX_VALUE);
+    /** Deletions, and versions that data format 3 has replaced, do not say what followed them. */
+    private long replacedAt(Old old, Optional<Old> next) throws IOException {
+        if (old.version().getReplacedAt() != 0) {
+            return old.version().getReplacedAt();
+        }
+        Optional<KeyVersion> following = next.isPresent() && next.get().key().equals(old.key())
+                ? next.map(Old::version)
+                : versions.newest(old.key());
+        return following.map(KeyVersion::getModRevision).orElse(Long.MAX_VALUE);
+    }
+
+    private void free(Old old) {
+        KeyVersion version = old.version();
+        freedBytes += version.getBytes();
+        if (version.getCreateSequence() == 0 || version.getSequence() < firstInHistory) {
+            table.delete(old.row());
+            table.delete(rows.change(version.getModRevision(), version.getChange()));
+        } else if (version.getBytes() != 0) {
+            table.put(old.row(), version.toBuilder().clearBytes().build().toByteArray());
+        }
     }
 }

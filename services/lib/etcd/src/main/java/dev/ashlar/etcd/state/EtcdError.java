@@ -101,7 +101,10 @@ public enum EtcdError {
     JOINING(
             Code.UNAVAILABLE,
             "ashlar: the keys of /v1/kv are being added to this keyspace; nothing was changed. Try again in some seconds."
-                    + " If this lasts, see the log of the leading store"),
+                    + " `ashlar status` shows the progress of a migration"),
+    REVOKING(
+            Code.UNAVAILABLE,
+            "ashlar: the keyspace is deleting the keys of a large lease; nothing was changed. Try again in some seconds"),
     HAS_KEYS(
             Code.FAILED_PRECONDITION,
             "ashlar: the keyspace has other data, which stays as it is; delete the keyspace, or restore into a new cluster"),

@@ -40,12 +40,12 @@ public record KeyRange(ByteString key, ByteString end) {
     }
 
     /** Lowest row of a kind that sorts by keys. */
-    byte[] low(Rows rows, byte kind) {
+    byte[] low(RowKeys rows, byte kind) {
         return rows.from(kind, key);
     }
 
     /** First row above those of the range. */
-    byte[] high(Rows rows, byte kind) {
+    byte[] high(RowKeys rows, byte kind) {
         if (isOpen()) {
             return rows.end(kind);
         }

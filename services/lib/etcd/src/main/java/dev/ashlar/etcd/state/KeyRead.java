@@ -3,7 +3,6 @@ package dev.ashlar.etcd.state;
 import java.io.IOException;
 import java.util.Optional;
 
-import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
@@ -28,13 +27,12 @@ public final class KeyRead {
                 || RangeRead.isFiltered(request)) {
             return Optional.empty();
         }
-        Versions versions = new Versions(table, new Rows(keyspace), Effort.ofReads());
+        Versions versions = new Versions(table, new RowKeys(keyspace), ReadBudget.ofReads());
         Optional<KeyVersion> newest = versions.newest(request.getKey());
         if (newest.isEmpty() || newest.get().getModRevision() > revision) {
             return Optional.empty();
         }
-        return versions.change(newest.get().getModRevision(), newest.get().getChange())
-                .map(KeyChange::getKv)
+        return versions.read(request.getKey(), newest.get())
                 .map(found -> new Applied(
                         RangeResponse.newBuilder().setCount(1).addKvs(found).build(), revision));
     }

@@ -2,7 +2,6 @@ package dev.ashlar.etcd.state;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
@@ -12,46 +11,30 @@ import com.google.protobuf.Message;
 
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.proto.AuthRow;
-import dev.ashlar.etcd.proto.CompactionRequest;
-import dev.ashlar.etcd.proto.CompactionResponse;
 import dev.ashlar.etcd.proto.HashKVRequest;
 import dev.ashlar.etcd.proto.HashKVResponse;
 import dev.ashlar.etcd.proto.HashResponse;
 import dev.ashlar.etcd.proto.JoinState;
 import dev.ashlar.etcd.proto.KeyValue;
-import dev.ashlar.etcd.proto.KeyVersion;
-import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseExpiry;
-import dev.ashlar.etcd.proto.LeaseGrantRequest;
-import dev.ashlar.etcd.proto.LeaseGrantResponse;
-import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
-import dev.ashlar.etcd.proto.LeaseKeepAliveResponse;
 import dev.ashlar.etcd.proto.LeaseLeasesResponse;
-import dev.ashlar.etcd.proto.LeaseRevokeRequest;
-import dev.ashlar.etcd.proto.LeaseRevokeResponse;
 import dev.ashlar.etcd.proto.LeaseRow;
 import dev.ashlar.etcd.proto.LeaseStatus;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
-import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.proto.TxnRequest;
 
 /**
- * State of one keyspace: its keys with their versions, and its leases, with the semantics of etcd.
+ * Reads of one keyspace: its keys with their versions, and its leases, with the semantics of etcd. Reads at a revision work
+ * until that revision is compacted. The rows of data formats 3 and 4 are read alike.
  *
- * <ol>
- *   <li>A command takes the next revision if it changes a key, otherwise none. A refused command changes nothing at all.
- *   <li>The result depends on the rows, the command and the given time alone, so it is the same on every replica (S3).
- *   <li>Reads at a revision work until that revision is compacted. {@link #clean} deletes what a compaction left behind.
- * </ol>
- *
- * <p>One thread at a time: the engine thread for a keyspace that commands change, any thread for one on a view.
+ * <p>One thread at a time: the engine thread for a {@link WritableKeyspace}, any thread for a keyspace on a view.
  */
-public final class Keyspace {
+public class Keyspace {
     /** Revision of a keyspace without any change, as in etcd. */
     public static final long FIRST_REVISION = 1;
 
@@ -60,67 +43,41 @@ public final class Keyspace {
     /** What a lease, or a key of a lease beside its bytes, counts in a list. */
     private static final int LISTED_BYTES = 16;
 
-    private final Table.Changing table;
-    private final Overlay command;
-    private final Rows rows;
-    private final Effort effort;
-    private final Versions versions;
-    private final Leases leases;
-    private final Backups backups;
-    private KeyspaceCounters counters = KeyspaceCounters.getDefaultInstance();
-    private AuthRow auth = AuthRow.getDefaultInstance();
-    private long quotaBytes;
-    private Map<ByteString, Optional<ByteString>> changed = Map.of();
+    /** The rows with the changes of the present command. */
+    protected final Overlay command;
 
-    private Keyspace(Table.Changing table, int number, Effort effort) throws IOException {
-        this.table = table;
+    protected final RowKeys rows;
+    protected final Versions versions;
+    protected final LeaseTable leases;
+    protected KeyspaceCounters counters;
+    final ReadBudget budget;
+
+    Keyspace(Table table, int number, ReadBudget budget) throws IOException {
         this.command = new Overlay(table);
-        this.rows = new Rows(number);
-        this.effort = effort;
-        this.versions = new Versions(command, rows, effort);
-        this.leases = new Leases(command, rows);
-        this.backups = new Backups(command, rows, versions, leases);
-        load();
-    }
-
-    /** Opens a keyspace that commands change. */
-    public static Keyspace open(Table.Changing table, int number) throws IOException {
-        return open(table, number, Effort.ofCommands());
-    }
-
-    /** Opens one of several keyspaces, whose commands have limits together. */
-    static Keyspace open(Table.Changing table, int number, Effort effort) throws IOException {
-        Keyspace keyspace = new Keyspace(table, number, effort);
-        keyspace.auth = keyspace.readAuth();
-        return keyspace;
+        this.rows = new RowKeys(number);
+        this.budget = budget;
+        this.versions = new Versions(command, rows, budget);
+        this.leases = new LeaseTable(command, rows);
+        this.counters = counters(table, number);
     }
 
     /** Opens a keyspace for reads that are not part of a command. */
     public static Keyspace view(Table table, int number) throws IOException {
-        return new Keyspace(new Overlay(table), number, Effort.ofReads());
+        return new Keyspace(table, number, ReadBudget.ofReads());
     }
 
-    private void load() throws IOException {
-        Optional<byte[]> row = table.get(rows.counters());
-        counters = row.isPresent()
+    /** Reads the counters of a keyspace. */
+    public static KeyspaceCounters counters(Table table, int number) throws IOException {
+        Optional<byte[]> row = table.get(new RowKeys(number).counters());
+        return row.isPresent()
                 ? KeyspaceCounters.parseFrom(row.get())
                 : KeyspaceCounters.newBuilder().setRevision(FIRST_REVISION).build();
     }
 
-    /** Users and roles; empty on a view. */
-    public AuthRow auth() {
-        return auth;
-    }
-
-    /** Reads users and roles, also on a view. */
+    /** Reads users and roles. */
     public AuthRow readAuth() throws IOException {
-        Optional<byte[]> users = table.get(rows.users());
+        Optional<byte[]> users = command.get(rows.users());
         return users.isPresent() ? AuthRow.parseFrom(users.get()) : AuthRow.getDefaultInstance();
-    }
-
-    /** Sets the limit for the size of all stored changes; 0 for none. */
-    void limit(long bytes) {
-        quotaBytes = bytes;
     }
 
     /** Size of all stored changes. */
@@ -138,231 +95,24 @@ public final class Keyspace {
         return counters.getCompacted();
     }
 
-    /** Whether {@link #clean} has rows to look at. */
+    /** Whether a {@link Cleaning} has rows to look at, or keys of a lease to delete. */
     public boolean needsCleaning() {
-        return counters.getCleaning();
+        return counters.getCleaning() || isRevoking();
     }
 
-    /** Must be called before the commands of each log entry, which has limits of its own. */
-    public void beginEntry() {
-        effort.beginEntry();
+    /** Whether the keys of a lease are being deleted by several log entries. The keyspace refuses requests meanwhile. */
+    public boolean isRevoking() {
+        return counters.hasRevocation();
     }
 
-    /**
-     * Applies a command of the log.
-     *
-     * @param nowMs the shard's time
-     * @throws EtcdException when the command is refused
-     */
-    public Applied apply(KeyspaceCommand request, long nowMs) throws IOException {
-        KeyspaceCounters before = counters;
-        changed = Map.of();
-        effort.begin();
-        try {
-            Message answer = execute(request, nowMs);
-            write(before);
-            return new Applied(answer, counters.getRevision());
-        } catch (EtcdException refused) {
-            counters = before;
-            command.clear();
-            throw refused;
-        }
-    }
-
-    private void write(KeyspaceCounters before) {
-        if (counters != before) {
-            command.put(rows.counters(), counters.toByteArray());
-        }
-        command.moveTo(table);
-    }
-
-    private Message execute(KeyspaceCommand request, long nowMs) throws IOException {
-        if (counters.getRestoring() && !request.hasRestoration()) {
-            throw EtcdError.RESTORING.exception();
-        }
-        if (counters.getJoin() == JoinState.JOINING && !request.hasJoining()) {
-            throw EtcdError.JOINING.exception();
-        }
-        if (quotaBytes > 0 && counters.getBytes() + request.getSerializedSize() > quotaBytes && needsSpace(request)) {
-            throw EtcdError.NO_SPACE.exception();
-        }
-        return switch (request.getRequestCase()) {
-            case PUT -> changing(revision -> revision.put(request.getPut()));
-            case DELETE_RANGE -> changing(revision -> revision.deleteRange(request.getDeleteRange()));
-            case TXN -> changing(revision -> TxnRun.run(this, versions, revision, request.getTxn()));
-            case COMPACTION -> compact(request.getCompaction());
-            case LEASE_GRANT -> grant(request.getLeaseGrant(), nowMs);
-            case LEASE_REVOKE -> revoke(request.getLeaseRevoke(), nowMs);
-            case LEASE_KEEP_ALIVE -> keepAlive(request.getLeaseKeepAlive(), nowMs);
-            case LEASE_EXPIRY -> expire(request.getLeaseExpiry(), nowMs);
-            case CLEANING -> clean();
-            case AUTH_CHANGE -> {
-                Users.Changed changed = Users.apply(auth, request.getAuthChange());
-                auth = changed.auth();
-                command.put(rows.users(), auth.toByteArray());
-                yield changed.answer();
-            }
-            case RESTORATION -> restore(request.getRestoration(), nowMs);
-            case JOINING -> {
-                join(request.getJoining().getComplete() ? JoinState.JOINED : JoinState.JOINING);
-                yield CompactionResponse.getDefaultInstance();
-            }
-            case CREATION, DELETION, REQUEST_NOT_SET ->
-                throw new IOException("a command of a newer version is in the log");
-        };
-    }
-
-    /** Whether a full keyspace refuses a command, as in etcd. Deletions and compactions make space. */
-    private static boolean needsSpace(KeyspaceCommand request) {
-        return request.hasPut() || request.hasLeaseGrant() || (request.hasTxn() && TxnRun.puts(request.getTxn()));
-    }
-
-    /** Changes of a request. */
-    private interface Change<T> {
-        T apply(Revision revision) throws IOException;
-    }
-
-    private <T> T changing(Change<T> change) throws IOException {
-        Revision revision = new Revision(command, rows, versions, leases, counters.getRevision() + 1);
-        T answer = change.apply(revision);
-        if (revision.current() != counters.getRevision()) {
-            counters = after(revision).setUsed(true).build();
-            changed = revision.changed();
-        }
-        return answer;
-    }
-
-    private KeyspaceCounters.Builder after(Revision revision) {
-        return counters.toBuilder().setRevision(revision.current()).setBytes(counters.getBytes() + revision.bytes());
-    }
-
-    // ---- One key space with another API
-
-    /** Whether another API has the same keys, so that a change of either must change both. */
+    /** Whether {@code /v1/kv} has the same keys, or is about to have them. */
     public boolean isJoined() {
         return counters.getJoin() != JoinState.SEPARATE;
     }
 
-    /** Whether the other API may still have other keys. */
+    /** Whether {@code /v1/kv} may still have other keys. */
     public boolean isJoining() {
         return counters.getJoin() == JoinState.JOINING;
-    }
-
-    private void join(JoinState next) {
-        if (counters.getJoin() != next && counters.getJoin() != JoinState.JOINED) {
-            counters = counters.toBuilder().setJoin(next).build();
-        }
-    }
-
-    /**
-     * Returns the keys that the last command has changed, with their values; empty for a deleted key. A second call returns
-     * none: they are in memory alone, so no later command may depend on them (S3).
-     */
-    public Map<ByteString, Optional<ByteString>> takeChanged() {
-        Map<ByteString, Optional<ByteString>> taken = changed;
-        changed = Map.of();
-        return taken;
-    }
-
-    /** Takes over what a command of the other API has changed, as one revision. */
-    public void follow(Map<ByteString, Optional<ByteString>> changes) throws IOException {
-        KeyspaceCounters before = counters;
-        Revision revision = new Revision(command, rows, versions, leases, counters.getRevision() + 1);
-        for (Map.Entry<ByteString, Optional<ByteString>> change : changes.entrySet()) {
-            revision.follow(change.getKey(), change.getValue());
-        }
-        if (revision.current() != counters.getRevision()) {
-            counters = after(revision).build();
-        }
-        write(before);
-    }
-
-    /** The value of a key; empty when there is no such key. */
-    public Optional<ByteString> value(ByteString key) throws IOException {
-        Optional<KeyVersion> newest = versions.newest(key);
-        return newest.isEmpty()
-                ? Optional.empty()
-                : Optional.of(versions.value(newest.get()).getValue());
-    }
-
-    // ---- Compaction
-
-    private Message compact(CompactionRequest request) {
-        long revision = request.getRevision();
-        if (revision <= counters.getCompacted() && counters.getCompacted() > 0) {
-            throw EtcdError.COMPACTED.exception();
-        }
-        if (revision > counters.getRevision()) {
-            throw EtcdError.FUTURE_REVISION.exception();
-        }
-        if (revision > 0) {
-            counters = counters.toBuilder()
-                    .setCompacted(revision)
-                    .setCompactedBefore(counters.getCompacted())
-                    .setCleaning(true)
-                    .setCleanedTo(ByteString.EMPTY)
-                    .build();
-        }
-        return CompactionResponse.getDefaultInstance();
-    }
-
-    private Message clean() throws IOException {
-        if (counters.getCleaning()) {
-            Cleaner cleaner = new Cleaner(command, rows, versions);
-            ByteString next = cleaner.step(counters.getCleanedTo(), counters.getCompacted());
-            counters = counters.toBuilder()
-                    .setBytes(counters.getBytes() - cleaner.freedBytes())
-                    .setCleanedTo(next)
-                    .setCleaning(!next.isEmpty())
-                    .build();
-        }
-        return CompactionResponse.getDefaultInstance();
-    }
-
-    // ---- Leases
-
-    private Message grant(LeaseGrantRequest request, long nowMs) throws IOException {
-        if (leases.get(request.getID()).isPresent()) {
-            throw EtcdError.LEASE_EXISTS.exception();
-        }
-        leases.renew(request.getID(), request.getTTL(), nowMs);
-        return LeaseGrantResponse.newBuilder()
-                .setID(request.getID())
-                .setTTL(request.getTTL())
-                .build();
-    }
-
-    private Message revoke(LeaseRevokeRequest request, long nowMs) throws IOException {
-        if (leases.get(request.getID()).isEmpty()) {
-            throw EtcdError.LEASE_NOT_FOUND.exception();
-        }
-        return end(request.getID(), nowMs);
-    }
-
-    private Message end(long lease, long nowMs) throws IOException {
-        return changing(revision -> {
-            revision.endLease(lease, nowMs);
-            return LeaseRevokeResponse.getDefaultInstance();
-        });
-    }
-
-    private Message keepAlive(LeaseKeepAliveRequest request, long nowMs) throws IOException {
-        LeaseKeepAliveResponse.Builder answer =
-                LeaseKeepAliveResponse.newBuilder().setID(request.getID());
-        Optional<LeaseRow> lease = leases.get(request.getID());
-        if (lease.isPresent()) {
-            leases.renew(request.getID(), lease.get().getTtlS(), nowMs);
-            answer.setTTL(lease.get().getTtlS());
-        }
-        return answer.build();
-    }
-
-    private Message expire(LeaseExpiry due, long nowMs) throws IOException {
-        Optional<LeaseRow> lease = leases.get(due.getLease());
-        boolean expired = lease.filter(
-                        row -> row.getExpiresAtMs() == due.getExpiresAtMs() && row.getExpiresAtMs() <= nowMs)
-                .isPresent();
-        return expired ? end(due.getLease(), nowMs) : LeaseRevokeResponse.getDefaultInstance();
     }
 
     // ---- Backups
@@ -379,43 +129,33 @@ public final class Keyspace {
      * @return an empty list at the end, and for a keyspace that nobody has changed
      */
     public List<SavedRow> saved(Optional<SavedRow> last) throws IOException {
-        return backups.next(last, readAuth(), counters);
+        return new SavedRows(versions, leases, counters).next(last, readAuth());
     }
 
     /** The next keys in their order, about a mebibyte of them; empty at the end. */
     public List<KeyValue> keysAfter(ByteString last) throws IOException {
-        return backups.keysAfter(last).stream().map(row -> row.getKey().getKv()).toList();
-    }
-
-    private Message restore(Restoration part, long nowMs) throws IOException {
-        KeyspaceCounters next = backups.restore(part, auth, counters, nowMs);
-        if (next != counters) {
-            counters = next;
-            for (SavedRow row : part.getRowsList()) {
-                auth = row.hasAuth() ? row.getAuth() : auth;
-            }
-        }
-        return CompactionResponse.getDefaultInstance();
+        return new SavedRows(versions, leases, counters)
+                .keysAfter(last).stream().map(row -> row.getKey().getKv()).toList();
     }
 
     // ---- Reads
 
     /** Makes long reads of a view fail once nobody waits for their answer. */
     public Keyspace until(BooleanSupplier isAbandoned) {
-        effort.stopWhen(isAbandoned);
+        budget.stopWhen(isAbandoned);
         return this;
     }
 
     /** Makes reads of a view grow a reservation as they go. They throw a {@link NoRoomException} when it cannot grow. */
     public Keyspace within(Reservation memory) {
-        effort.reserveFrom(memory);
+        budget.reserveFrom(memory);
         return this;
     }
 
     /** Answers a range, or refuses it at a revision that cannot be read. */
     RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {
         check(request);
-        return RangeRead.run(versions, effort, request);
+        return RangeRead.run(versions, budget, request);
     }
 
     private void check(RangeRequest request) {
@@ -434,17 +174,18 @@ public final class Keyspace {
     /** Answers a range with its first keys; see {@link RangeRead#part}. */
     public Applied part(RangeRequest request) throws IOException {
         check(request);
-        return answered(RangeRead.part(versions, effort, request).build());
+        return answered(RangeRead.part(versions, budget, request).build());
     }
 
     /** Whether a transaction changes nothing, so that {@link #read} can run it. */
     public static boolean readsOnly(TxnRequest txn) {
-        return TxnRun.readsOnly(txn);
+        return EtcdTxn.readsOnly(txn);
     }
 
     /** Runs a transaction that changes nothing. */
     public Applied read(TxnRequest txn) throws IOException {
-        return answered(changing(revision -> TxnRun.run(this, versions, revision, txn)));
+        Revision unused = new Revision(this, Sequencer.NONE);
+        return answered(EtcdTxn.run(this, versions, unused, txn));
     }
 
     /** @param nowMs time of the leader */
@@ -459,7 +200,7 @@ public final class Keyspace {
                 .setTTL(Math.max(0, (lease.get().getExpiresAtMs() - nowMs) / SECOND_MS));
         if (request.getKeys()) {
             leases.forEachKey(request.getID(), key -> {
-                effort.retain(key.size() + LISTED_BYTES);
+                budget.retain(key.size() + LISTED_BYTES);
                 answer.addKeys(key);
             });
         }
@@ -474,7 +215,7 @@ public final class Keyspace {
     public Applied leases() throws IOException {
         LeaseLeasesResponse.Builder answer = LeaseLeasesResponse.newBuilder();
         leases.forEach(lease -> {
-            effort.retain(2 * LISTED_BYTES);
+            budget.retain(2 * LISTED_BYTES);
             answer.addLeases(LeaseStatus.newBuilder().setID(lease));
             return true;
         });
@@ -522,8 +263,8 @@ public final class Keyspace {
         }
         RangeResponse.Builder part;
         do {
-            effort.begin();
-            part = RangeRead.part(versions, effort, rest.build());
+            budget.begin();
+            part = RangeRead.part(versions, budget, rest.build());
             for (KeyValue found : part.getKvsList()) {
                 checksum.update(found.toByteArray());
                 rest.setKey(found.getKey().concat(ZERO));
@@ -533,13 +274,21 @@ public final class Keyspace {
     }
 
     private Applied answered(Message answer) {
+        checkThatOpen();
+        return new Applied(answer, counters.getRevision());
+    }
+
+    /** Refuses a request of etcd's API while the keyspace has only a part of its keys. */
+    protected final void checkThatOpen() {
         if (counters.getRestoring()) {
             throw EtcdError.RESTORING.exception();
         }
         if (isJoining()) {
             throw EtcdError.JOINING.exception();
         }
-        return new Applied(answer, counters.getRevision());
+        if (isRevoking()) {
+            throw EtcdError.REVOKING.exception();
+        }
     }
 
     /** Reads one page of changes. */

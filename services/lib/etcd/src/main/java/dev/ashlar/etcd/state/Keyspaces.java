@@ -33,6 +33,9 @@ public final class Keyspaces {
     /** Number of the keyspace {@value #DEFAULT_NAME}. */
     public static final int DEFAULT = 0;
 
+    /** Number of the keyspace that holds the keys of {@code /v1/kv} in a cluster with several shards. It has no name. */
+    public static final int UNLISTED = -2;
+
     private static final int KEYSPACES_MAX = 5_000;
     private static final long AUTH_BYTES_MAX = 16 << 20;
     private static final int ROWS_MAX = 2_000;
@@ -41,12 +44,14 @@ public final class Keyspaces {
     private static final Pattern NAME = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
 
     private final Table.Changing table;
-    private final Effort effort = Effort.ofCommands();
-    private final Map<Integer, Keyspace> open = new HashMap<>();
+    private final WritableKeyspace.Format format;
+    private final ReadBudget budget = ReadBudget.ofCommands();
+    private final Map<Integer, WritableKeyspace> open = new HashMap<>();
     private KeyspaceList list;
 
-    private Keyspaces(Table.Changing table) throws IOException {
+    private Keyspaces(Table.Changing table, WritableKeyspace.Format format) throws IOException {
         this.table = table;
+        this.format = format;
         this.list = list(table);
         for (KeyspaceEntry entry : list.getKeyspacesList()) {
             if (!entry.getName().isEmpty()) {
@@ -57,12 +62,25 @@ public final class Keyspaces {
 
     /** Opens all keyspaces. */
     public static Keyspaces load(Table.Changing table) throws IOException {
-        return new Keyspaces(table);
+        return new Keyspaces(table, MvccKeyspace::new);
+    }
+
+    /** Opens all keyspaces for the commands of an older data format. */
+    public static Keyspaces load(Table.Changing table, WritableKeyspace.Format format) throws IOException {
+        return new Keyspaces(table, format);
+    }
+
+    /** The keyspace {@link #DEFAULT} or {@link #UNLISTED}, of keyspaces that were opened for data format 4. */
+    public MvccKeyspace keyTable(int number) throws IOException {
+        if (!open.containsKey(number)) {
+            open(KeyspaceEntry.newBuilder().setNumber(number).build());
+        }
+        return (MvccKeyspace) open.get(number);
     }
 
     /** Reads the list. */
     public static KeyspaceList list(Table table) throws IOException {
-        Optional<byte[]> row = table.get(Rows.list());
+        Optional<byte[]> row = table.get(RowKeys.list());
         return row.isPresent()
                 ? KeyspaceList.parseFrom(row.get())
                 : KeyspaceList.newBuilder()
@@ -77,7 +95,7 @@ public final class Keyspaces {
     }
 
     private void open(KeyspaceEntry entry) throws IOException {
-        Keyspace keyspace = Keyspace.open(table, entry.getNumber(), effort);
+        WritableKeyspace keyspace = format.open(table, entry.getNumber(), budget);
         keyspace.limit(entry.getQuotaBytes());
         open.put(entry.getNumber(), keyspace);
     }
@@ -87,13 +105,13 @@ public final class Keyspaces {
     }
 
     /** A keyspace that has a name. */
-    public Optional<Keyspace> get(int number) {
+    public Optional<WritableKeyspace> get(int number) {
         return Optional.ofNullable(open.get(number));
     }
 
     /** Must be called before the commands of each log entry, which has limits of its own. */
     public void beginEntry() {
-        effort.beginEntry();
+        budget.beginEntry();
     }
 
     /**
@@ -112,7 +130,7 @@ public final class Keyspaces {
         if (command.hasDeletion()) {
             return new Applied(delete(command.getDeletion().getName()), 0);
         }
-        Keyspace keyspace = open.get(command.getKeyspace());
+        WritableKeyspace keyspace = open.get(command.getKeyspace());
         if (keyspace != null) {
             return keyspace.apply(command, nowMs);
         }
@@ -166,7 +184,7 @@ public final class Keyspaces {
             throw EtcdError.KEYSPACE_STAYS.exception();
         }
         open.remove(entry.getNumber());
-        table.put(new Rows(entry.getNumber()).counters(), NOTHING_SWEPT.toByteArray());
+        table.put(new RowKeys(entry.getNumber()).counters(), NOTHING_SWEPT.toByteArray());
         write(list.toBuilder().setKeyspaces(index, entry.toBuilder().clearName()));
         return entry;
     }
@@ -182,7 +200,7 @@ public final class Keyspaces {
 
     private void write(KeyspaceList.Builder next) {
         list = next.build();
-        table.put(Rows.list(), list.toByteArray());
+        table.put(RowKeys.list(), list.toByteArray());
     }
 
     /**
@@ -190,17 +208,18 @@ public final class Keyspaces {
      * a search from the beginning would pass over all rows that were deleted before.
      */
     private void sweep(int number) throws IOException {
-        Rows rows = new Rows(number);
+        RowKeys rows = new RowKeys(number);
         Optional<byte[]> counters = table.get(rows.counters());
         if (counters.isEmpty()) {
             return;
         }
         ByteString sweptTo = KeyspaceCounters.parseFrom(counters.get()).getCleanedTo();
         List<byte[]> found = new ArrayList<>();
-        table.scan(sweptTo.isEmpty() ? rows.first() : Rows.after(sweptTo.toByteArray()), rows.last(), (row, value) -> {
-            found.add(row);
-            return found.size() < ROWS_MAX;
-        });
+        table.scan(
+                sweptTo.isEmpty() ? rows.first() : RowKeys.after(sweptTo.toByteArray()), rows.last(), (row, value) -> {
+                    found.add(row);
+                    return found.size() < ROWS_MAX;
+                });
         found.forEach(table::delete);
         if (found.size() == ROWS_MAX) {
             ByteString last = ByteString.copyFrom(found.getLast());
@@ -221,6 +240,6 @@ public final class Keyspaces {
 
     /** Each key that exists has exactly one row of a shard for which this returns the number of its keyspace. */
     public static OptionalInt keyspaceOfKeyRow(byte[] row) {
-        return Rows.keyspaceOfNewest(row);
+        return RowKeys.keyspaceOfNewest(row);
     }
 }

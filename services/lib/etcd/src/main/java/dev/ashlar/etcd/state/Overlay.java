@@ -2,9 +2,11 @@ package dev.ashlar.etcd.state;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -60,11 +62,27 @@ public final class Overlay implements Table.Changing {
     }
 
     @Override
+    public Optional<Head> head(byte[] key, int bytesMax) throws IOException {
+        Optional<byte[]> changed = changes.get(RowKey.of(key));
+        return changed != null ? changed.map(row -> new Head(row, row.length)) : below.head(key, bytesMax);
+    }
+
+    @Override
     public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
         if (Arrays.compareUnsigned(low, high) < 0) {
             sort();
-            Merge merge = new Merge(sorted.subMap(low, high).entrySet().iterator(), visitor);
+            Merge merge = new Merge(sorted.subMap(low, true, high, false), visitor);
             below.scan(low, high, merge);
+            merge.rest();
+        }
+    }
+
+    @Override
+    public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+        if (Arrays.compareUnsigned(low, high) < 0) {
+            sort();
+            Merge merge = new Merge(sorted.subMap(low, true, high, false).descendingMap(), visitor);
+            below.scanBackward(low, high, merge);
             merge.rest();
         }
     }
@@ -79,12 +97,14 @@ public final class Overlay implements Table.Changing {
     /** Visits the changed rows among those of the table below. */
     private static final class Merge implements Visitor {
         private final Iterator<Map.Entry<byte[], Optional<byte[]>>> changed;
+        private final Comparator<? super byte[]> order;
         private final Visitor visitor;
         private Map.Entry<byte[], Optional<byte[]>> next;
         private boolean goesOn = true;
 
-        Merge(Iterator<Map.Entry<byte[], Optional<byte[]>>> changed, Visitor visitor) {
-            this.changed = changed;
+        Merge(NavigableMap<byte[], Optional<byte[]>> changed, Visitor visitor) {
+            this.changed = changed.entrySet().iterator();
+            this.order = changed.comparator();
             this.visitor = visitor;
             step();
         }
@@ -101,7 +121,7 @@ public final class Overlay implements Table.Changing {
 
         @Override
         public boolean visit(byte[] key, byte[] value) throws IOException {
-            while (goesOn && next != null && Arrays.compareUnsigned(next.getKey(), key) < 0) {
+            while (goesOn && next != null && order.compare(next.getKey(), key) < 0) {
                 visitNext();
             }
             if (goesOn && next != null && Arrays.equals(next.getKey(), key)) {

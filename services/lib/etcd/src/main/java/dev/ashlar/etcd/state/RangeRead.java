@@ -28,29 +28,33 @@ final class RangeRead {
 
     private static final long PART_BYTES = 1 << 20;
 
+    /** Limit for the copies of values that a search holds before the budget has counted them. */
+    private static final long COPIED_BYTES_MAX = 1 << 20;
+
     private final Versions versions;
-    private final Effort effort;
+    private final ReadBudget budget;
     private final RangeRequest request;
     private final KeyRange range;
     private List<Versions.Found> found = new ArrayList<>();
     private long count;
     private long partBytes;
+    private long copiedBytes;
 
-    private RangeRead(Versions versions, Effort effort, RangeRequest request) {
+    private RangeRead(Versions versions, ReadBudget budget, RangeRequest request) {
         this.versions = versions;
-        this.effort = effort;
+        this.budget = budget;
         this.request = request;
         this.range = new KeyRange(request.getKey(), request.getRangeEnd());
     }
 
     /** Runs a request whose revision, if it has one, exists. */
-    static RangeResponse.Builder run(Versions versions, Effort effort, RangeRequest request) throws IOException {
-        return new RangeRead(versions, effort, request).run();
+    static RangeResponse.Builder run(Versions versions, ReadBudget budget, RangeRequest request) throws IOException {
+        return new RangeRead(versions, budget, request).run();
     }
 
     /** Answers with the first keys, about a mebibyte of them, and with whether there are more. Does not count them. */
-    static RangeResponse.Builder part(Versions versions, Effort effort, RangeRequest request) throws IOException {
-        return new RangeRead(versions, effort, request).part();
+    static RangeResponse.Builder part(Versions versions, ReadBudget budget, RangeRequest request) throws IOException {
+        return new RangeRead(versions, budget, request).part();
     }
 
     private RangeResponse.Builder part() throws IOException {
@@ -63,10 +67,18 @@ final class RangeRead {
             }
             partBytes +=
                     request.getKeysOnly() ? one.key().size() : one.version().getBytes();
-            effort.retain(one.key().size());
-            return found.add(one);
+            budget.retain(one.key().size());
+            return found.add(kept(one));
         });
         return add(found, answer);
+    }
+
+    /** A key as the search keeps it: with the copy of its value while that is needed and there is room. */
+    private Versions.Found kept(Versions.Found one) {
+        copiedBytes += one.version().getValue().size();
+        return request.getKeysOnly() || copiedBytes > COPIED_BYTES_MAX
+                ? new Versions.Found(one.key(), Versions.withoutValue(one.version()))
+                : one;
     }
 
     private RangeResponse.Builder add(List<Versions.Found> keys, RangeResponse.Builder answer) throws IOException {
@@ -75,7 +87,7 @@ final class RangeRead {
             for (Versions.Found one : keys) {
                 bytes += one.version().getBytes();
             }
-            effort.expect(bytes, keys.size());
+            budget.expect(bytes, keys.size());
         }
         for (Versions.Found one : keys) {
             answer.addKvs(answered(one));
@@ -88,8 +100,8 @@ final class RangeRead {
         long needed = request.getCountOnly() ? 0 : isInOrder() && !isFiltered(request) ? limit() : Long.MAX_VALUE;
         Versions.Visitor take = one -> {
             if (found.size() < needed) {
-                effort.bytes(one.key().size() + KEY_OVERHEAD_BYTES);
-                found.add(one);
+                budget.bytes(one.key().size() + KEY_OVERHEAD_BYTES);
+                found.add(kept(one));
             }
             count++;
             return true;
@@ -122,7 +134,9 @@ final class RangeRead {
     }
 
     private KeyValue answered(Versions.Found one) throws IOException {
-        return request.getKeysOnly() ? withoutValue(one) : versions.value(one.version());
+        return request.getKeysOnly()
+                ? Versions.keyValue(one.key(), one.version()).build()
+                : versions.value(one.key(), one.version());
     }
 
     private long limit() {
@@ -161,23 +175,14 @@ final class RangeRead {
                     case VALUE -> {
                         Map<ByteString, ByteString> values = new HashMap<>();
                         for (Versions.Found one : found) {
-                            values.put(one.key(), versions.value(one.version()).getValue());
+                            values.put(
+                                    one.key(),
+                                    versions.value(one.key(), one.version()).getValue());
                         }
                         yield Comparator.comparing(one -> values.get(one.key()), bytewise);
                     }
                     default -> Comparator.comparing(Versions.Found::key, bytewise);
                 };
         return request.getSortOrder() == SortOrder.DESCEND ? order.reversed() : order;
-    }
-
-    private static KeyValue withoutValue(Versions.Found one) {
-        KeyVersion version = one.version();
-        return KeyValue.newBuilder()
-                .setKey(one.key())
-                .setCreateRevision(version.getCreateRevision())
-                .setModRevision(version.getModRevision())
-                .setVersion(version.getVersion())
-                .setLease(version.getLease())
-                .build();
     }
 }

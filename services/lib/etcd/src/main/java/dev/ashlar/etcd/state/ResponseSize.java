@@ -25,7 +25,7 @@ public final class ResponseSize {
     private static final int LOOKUPS_MAX = 128;
 
     private final Table table;
-    private final Rows rows;
+    private final RowKeys rows;
     /** A step may read what an earlier step has written. */
     private long writtenBytes;
 
@@ -33,7 +33,7 @@ public final class ResponseSize {
 
     private ResponseSize(Table table, int keyspace) {
         this.table = table;
-        this.rows = new Rows(keyspace);
+        this.rows = new RowKeys(keyspace);
     }
 
     /** The estimate in bytes; 0 for a command whose response has no keys. */
@@ -45,7 +45,7 @@ public final class ResponseSize {
         long bytes = command.hasTxn()
                 ? size.txn(command.getTxn())
                 : command.hasPut() ? size.put(command.getPut()) : size.delete(command.getDeleteRange());
-        return Math.min(bytes, Effort.COMMAND_BYTES_MAX);
+        return Math.min(bytes, ReadBudget.COMMAND_BYTES_MAX);
     }
 
     private long txn(TxnRequest txn) throws IOException {
@@ -82,7 +82,7 @@ public final class ResponseSize {
         if (!delete.getPrevKv()) {
             return 0;
         }
-        return delete.getRangeEnd().isEmpty() ? key(delete.getKey()) : Effort.COMMAND_BYTES_MAX;
+        return delete.getRangeEnd().isEmpty() ? key(delete.getKey()) : ReadBudget.COMMAND_BYTES_MAX;
     }
 
     private long range(RangeRequest range) throws IOException {
@@ -94,7 +94,7 @@ public final class ResponseSize {
         }
         long worst = range.getLimit() > 0
                 ? Math.min(range.getLimit(), Integer.MAX_VALUE) * KEY_VALUE_BYTES_MAX
-                : Effort.COMMAND_BYTES_MAX;
+                : ReadBudget.COMMAND_BYTES_MAX;
         return range.getRevision() > 0 ? worst : keys(new KeyRange(range.getKey(), range.getRangeEnd()), worst);
     }
 
@@ -102,7 +102,7 @@ public final class ResponseSize {
     private long keys(KeyRange range, long worst) throws IOException {
         long[] bytes = {writtenBytes};
         if (++lookups <= LOOKUPS_MAX) {
-            new Versions(table, rows, Effort.ofCommands()).newestIn(range, found -> {
+            new Versions(table, rows, ReadBudget.ofCommands()).newestIn(range, found -> {
                 bytes[0] += found.version().getBytes();
                 return ++lookups <= LOOKUPS_MAX;
             });
@@ -114,7 +114,7 @@ public final class ResponseSize {
         if (++lookups > LOOKUPS_MAX) {
             return KEY_VALUE_BYTES_MAX;
         }
-        long stored = new Versions(table, rows, Effort.ofCommands())
+        long stored = new Versions(table, rows, ReadBudget.ofCommands())
                 .newest(key)
                 .map(KeyVersion::getBytes)
                 .orElse(0);

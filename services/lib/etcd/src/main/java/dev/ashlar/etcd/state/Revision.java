@@ -1,9 +1,8 @@
 package dev.ashlar.etcd.state;
 
 import java.io.IOException;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
@@ -13,178 +12,267 @@ import dev.ashlar.etcd.proto.DeleteRangeResponse;
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.PutResponse;
 
 /**
- * Changes of one revision. All changes of a request share it, and are numbered within it; a request that changes nothing
- * takes none. Engine thread only.
+ * Changes of one revision, by either API. All changes of a command share the revision, and are numbered within it; a command
+ * that changes nothing takes none.
+ *
+ * <p>While a backup is being restored, the changes of {@code /v1/kv} all have the first revision, which no command takes, and
+ * leave no history. Engine thread only.
  */
-final class Revision {
-    /** Limit for the keys of a lease that end in one revision, since all shards wait meanwhile. */
-    private static final int LEASED_KEYS_MAX = 20_000;
+public final class Revision implements EtcdTxn.Writes {
+    /** Size up to which the row of a key has a copy of its value, so that a list of small values is one scan (ADR 014). */
+    static final int COPIED_VALUE_BYTES_MAX = 1_024;
+
+    /** Bytes of a change that count as one more change for the pace of cleaning. */
+    private static final int DEBT_BYTES = 8 << 10;
 
     private final Table.Changing table;
-    private final Rows rows;
+    private final RowKeys rows;
     private final Versions versions;
-    private final Leases leases;
+    private final LeaseTable leases;
+    private final Sequencer sequencer;
+    private final boolean isRestoring;
     private final long number;
-    /** The changed keys with their values; empty for a deleted key. */
-    private final Map<ByteString, Optional<ByteString>> changed = new LinkedHashMap<>();
+    private final List<Sequencer.Change> numbered = new ArrayList<>();
 
     private int changes;
-    private long bytes;
+    private long storedBytes;
+    private long changedBytes;
+    private long debt;
 
-    Revision(Table.Changing table, Rows rows, Versions versions, Leases leases, long number) {
-        this.table = table;
-        this.rows = rows;
-        this.versions = versions;
-        this.leases = leases;
-        this.number = number;
+    /** Begins the next revision, or continues that of a revocation. */
+    Revision(Keyspace keyspace, Sequencer sequencer) {
+        KeyspaceCounters counters = keyspace.counters;
+        this.table = keyspace.command;
+        this.rows = keyspace.rows;
+        this.versions = keyspace.versions;
+        this.leases = keyspace.leases;
+        this.sequencer = sequencer;
+        this.isRestoring = counters.getRestoring();
+        this.number = isRestoring ? Keyspace.FIRST_REVISION : counters.getRevision() + 1;
+        this.changes = isRestoring
+                ? counters.getRestoredChanges()
+                : counters.getRevocation().getNextChange();
     }
 
-    /** Revision of the keyspace after the changes. */
-    long current() {
+    @Override
+    public long current() {
         return changes == 0 ? number - 1 : number;
     }
 
-    /** Size of the changes. */
-    long bytes() {
-        return bytes;
+    /** The last number of {@code /v1/kv} after the changes so far. */
+    public long sequence() {
+        return sequencer.last() + numbered.size();
     }
 
-    /** The changed keys with their new values; empty for a deleted key. */
-    Map<ByteString, Optional<ByteString>> changed() {
-        return changed;
+    /** Number of the next change within the revision. */
+    int nextChange() {
+        return changes;
     }
 
-    private void check(PutRequest put) throws IOException {
-        if ((put.getIgnoreValue() || put.getIgnoreLease())
-                && versions.newest(put.getKey()).isEmpty()) {
+    /** Passes the changes to the sequencer, and returns the counters with their sizes. The revision is left as it was. */
+    KeyspaceCounters.Builder commit(KeyspaceCounters counters) throws IOException {
+        for (Sequencer.Change change : numbered) {
+            sequencer.changed(change);
+        }
+        return counters.toBuilder()
+                .setBytes(counters.getBytes() + storedBytes)
+                .setChangedBytes(counters.getChangedBytes() + changedBytes)
+                .setCleaningDebt(counters.getCleaning() ? counters.getCleaningDebt() + debt : 0);
+    }
+
+    // ---- etcd's API
+
+    @Override
+    public PutResponse put(PutRequest put) throws IOException {
+        Optional<KeyVersion> before = versions.newest(put.getKey());
+        if ((put.getIgnoreValue() || put.getIgnoreLease()) && before.isEmpty()) {
             throw EtcdError.KEY_NOT_FOUND.exception();
         }
         if (put.getLease() != 0 && leases.get(put.getLease()).isEmpty()) {
             throw EtcdError.LEASE_NOT_FOUND.exception();
         }
-    }
-
-    PutResponse put(PutRequest put) throws IOException {
-        check(put);
-        Optional<KeyVersion> before = versions.newest(put.getKey());
-        PutResponse.Builder answer = PutResponse.newBuilder();
+        PutResponse.Builder response = PutResponse.newBuilder();
+        KeyVersion.Builder now = KeyVersion.newBuilder().setLease(put.getLease());
         ByteString value = put.getValue();
         if (before.isPresent() && (put.getPrevKv() || put.getIgnoreValue())) {
-            KeyValue old = versions.value(before.get());
-            value = put.getIgnoreValue() ? old.getValue() : value;
+            KeyValue old = versions.value(put.getKey(), before.get());
             if (put.getPrevKv()) {
-                answer.setPrevKv(old);
+                response.setPrevKv(old);
+            }
+            if (put.getIgnoreValue()) {
+                value = old.getValue();
+                now.setContentType(before.get().getContentType());
             }
         }
-        long oldLease = before.map(KeyVersion::getLease).orElse(0L);
-        put(put.getKey(), before, value, put.getIgnoreLease() ? oldLease : put.getLease());
-        return answer.build();
-    }
-
-    private void put(ByteString key, Optional<KeyVersion> before, ByteString value, long lease) {
-        KeyVersion.Builder now = KeyVersion.newBuilder()
-                .setCreateRevision(before.map(KeyVersion::getCreateRevision).orElse(number))
-                .setVersion(before.map(KeyVersion::getVersion).orElse(0L) + 1)
-                .setLease(lease);
-        write(
-                key,
-                before,
-                now,
-                KeyChange.newBuilder()
-                        .setKv(KeyValue.newBuilder()
-                                .setKey(key)
-                                .setCreateRevision(now.getCreateRevision())
-                                .setModRevision(number)
-                                .setVersion(now.getVersion())
-                                .setValue(value)
-                                .setLease(lease)));
-        changed.put(key, Optional.of(value));
-    }
-
-    /** Takes over a key from another API; empty for a deleted one. */
-    void follow(ByteString key, Optional<ByteString> value) throws IOException {
-        Optional<KeyVersion> before = versions.newest(key);
-        if (value.isPresent()) {
-            put(key, before, value.get(), 0);
-        } else if (before.isPresent()) {
-            delete(key, before.get());
+        if (put.getIgnoreLease()) {
+            now.setLease(before.get().getLease()).setExpiresAtMs(before.get().getExpiresAtMs());
         }
+        put(put.getKey(), before, now, value);
+        return response.build();
     }
 
-    DeleteRangeResponse deleteRange(DeleteRangeRequest request) throws IOException {
-        KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
-        List<Versions.Found> found = versions.newestIn(range);
-        DeleteRangeResponse.Builder answer = DeleteRangeResponse.newBuilder().setDeleted(found.size());
+    @Override
+    public DeleteRangeResponse deleteRange(DeleteRangeRequest request) throws IOException {
+        List<Versions.Found> found = versions.newestIn(new KeyRange(request.getKey(), request.getRangeEnd()));
+        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(found.size());
         for (Versions.Found one : found) {
             if (request.getPrevKv()) {
-                answer.addPrevKvs(versions.value(one.version()));
+                response.addPrevKvs(versions.value(one.key(), one.version()));
             }
             delete(one.key(), one.version());
         }
-        return answer.build();
+        return response.build();
+    }
+
+    // ---- /v1/kv
+
+    /**
+     * Writes a key, which leaves its lease.
+     *
+     * @param attributes content type and expiry; also {@code create_sequence} if the key is still in an older data format
+     */
+    public void put(ByteString key, ByteString value, KeyVersion.Builder attributes) throws IOException {
+        Optional<KeyVersion> before = versions.newest(key);
+        if (isRestoring
+                && before.isPresent()
+                && before.get().getCreateSequence() == 0
+                && versions.hasValue(key, before.get(), value)) {
+            KeyVersion.Builder same = annotated(before.get(), withNumber(key, before, attributes, value));
+            table.put(rows.newest(key), newestRow(same, value));
+            numbered.add(new Sequencer.Change(key, before, same.clearValue().build(), value));
+        } else {
+            put(key, before, attributes, value);
+        }
+    }
+
+    /** Deletes a key. One that is missing here was still in an older data format, and its deletion only takes a number. */
+    public void delete(ByteString key) throws IOException {
+        Optional<KeyVersion> before = versions.newest(key);
+        if (before.isPresent()) {
+            delete(key, before.get());
+        } else {
+            KeyVersion.Builder gone = KeyVersion.newBuilder().setDeleted(true);
+            keep(key, before, withNumber(key, before, gone, ByteString.EMPTY).build(), ByteString.EMPTY);
+        }
     }
 
     /**
-     * Ends a lease and deletes its keys. A lease with very many keys only loses a part of them, and expires at once: the next
-     * expiry deletes more.
+     * Takes over a key that {@code /v1/kv} has numbered before. A version with the same value keeps its revisions and its lease.
+     *
+     * @param attributes both sequence numbers, content type and expiry
      */
-    void endLease(long lease, long nowMs) throws IOException {
-        List<ByteString> keys = leases.keys(lease, LEASED_KEYS_MAX);
-        for (ByteString key : keys) {
-            Optional<KeyVersion> version = versions.newest(key);
-            if (version.isPresent()) {
-                delete(key, version.get());
-            }
-        }
-        if (keys.size() < LEASED_KEYS_MAX) {
-            leases.end(lease);
+    public void adopt(ByteString key, ByteString value, KeyVersion.Builder attributes) throws IOException {
+        Optional<KeyVersion> before = versions.newest(key);
+        attributes.setValueBytes(value.size());
+        if (before.isPresent() && versions.hasValue(key, before.get(), value)) {
+            table.put(rows.newest(key), newestRow(annotated(before.get(), attributes), value));
         } else {
-            leases.renew(lease, 0, nowMs);
+            write(key, before, attributes, value);
         }
     }
 
-    private void delete(ByteString key, KeyVersion before) {
-        write(
+    private static KeyVersion.Builder annotated(KeyVersion version, KeyVersion.Builder attributes) {
+        return version.toBuilder()
+                .setSequence(attributes.getSequence())
+                .setCreateSequence(attributes.getCreateSequence())
+                .setContentType(attributes.getContentType())
+                .setExpiresAtMs(attributes.getExpiresAtMs())
+                .setValueBytes(attributes.getValueBytes());
+    }
+
+    // ---- Rows
+
+    private void put(ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, ByteString value) {
+        keep(key, before, write(key, before, withNumber(key, before, now, value), value), value);
+    }
+
+    private void delete(ByteString key, KeyVersion old) {
+        Optional<KeyVersion> before = Optional.of(old);
+        KeyVersion.Builder now = KeyVersion.newBuilder().setDeleted(true);
+        keep(
                 key,
-                Optional.of(before),
-                KeyVersion.newBuilder().setDeleted(true),
-                KeyChange.newBuilder()
-                        .setDeleted(true)
-                        .setKv(KeyValue.newBuilder().setKey(key).setModRevision(number)));
-        changed.put(key, Optional.empty());
+                before,
+                write(key, before, withNumber(key, before, now, ByteString.EMPTY), ByteString.EMPTY),
+                ByteString.EMPTY);
     }
 
-    private void replace(ByteString key, Optional<KeyVersion> before, KeyVersion now) {
-        if (before.isPresent()) {
-            KeyVersion old = before.get();
-            table.put(rows.older(key, old.getModRevision(), old.getChange()), old.toByteArray());
+    /** A key that {@code /v1/kv} cannot name takes no number. It gets the last one, which range deletions compare. */
+    private KeyVersion.Builder withNumber(
+            ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, ByteString value) {
+        if (!sequencer.canName(key)) {
+            return now.setSequence(sequence());
         }
-        if (now.getDeleted()) {
-            table.delete(rows.newest(key));
-            table.put(rows.older(key, number, changes), now.toByteArray());
-        } else {
-            table.put(rows.newest(key), now.toByteArray());
+        long created = now.getCreateSequence() != 0
+                ? now.getCreateSequence()
+                : before.map(KeyVersion::getCreateSequence).orElse(0L);
+        return now.setSequence(sequence() + 1)
+                .setCreateSequence(created == 0 ? sequence() + 1 : created)
+                .setValueBytes(value.size());
+    }
+
+    private void keep(ByteString key, Optional<KeyVersion> before, KeyVersion after, ByteString value) {
+        if (after.getCreateSequence() != 0) {
+            numbered.add(new Sequencer.Change(key, before.map(Versions::withoutValue), after, value));
         }
-        leases.move(key, before.map(KeyVersion::getLease).orElse(0L), now.getLease());
     }
 
     /** Writes a change, and the version that it makes. */
-    private void write(ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, KeyChange.Builder change) {
-        before.ifPresent(old -> change.setPreviousRevision(old.getModRevision()).setPreviousChange(old.getChange()));
+    private KeyVersion write(ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, ByteString value) {
+        now.setModRevision(number).setChange(changes++);
+        if (!now.getDeleted()) {
+            now.setCreateRevision(before.map(KeyVersion::getCreateRevision).orElse(number))
+                    .setVersion(before.map(KeyVersion::getVersion).orElse(0L) + 1);
+        }
+        KeyChange.Builder change = KeyChange.newBuilder()
+                .setDeleted(now.getDeleted())
+                .setKv(Versions.keyValue(key, now).setValue(value));
+        before.ifPresent(old -> {
+            change.setPreviousRevision(old.getModRevision()).setPreviousChange(old.getChange());
+            retire(key, old);
+        });
         byte[] row = change.build().toByteArray();
-        table.put(rows.change(number, changes), row);
-        replace(
-                key,
-                before,
-                now.setModRevision(number)
-                        .setChange(changes)
-                        .setBytes(row.length)
-                        .build());
-        bytes += row.length;
-        changes++;
+        KeyVersion version = now.setBytes(row.length).build();
+        if (!now.getDeleted() || !isRestoring) {
+            table.put(rows.change(number, now.getChange()), row);
+            storedBytes += row.length;
+        }
+        if (!now.getDeleted()) {
+            table.put(rows.newest(key), newestRow(now, value));
+        } else {
+            table.delete(rows.newest(key));
+            if (!isRestoring) {
+                table.put(rows.older(key, number, now.getChange()), version.toByteArray());
+            }
+        }
+        leases.move(key, before.map(KeyVersion::getLease).orElse(0L), now.getLease());
+
+        int bytes = Math.max(row.length, before.map(KeyVersion::getBytes).orElse(0));
+        changedBytes += bytes;
+        debt += 1 + bytes / DEBT_BYTES;
+        return version;
+    }
+
+    /** Makes a version an older one. */
+    private void retire(ByteString key, KeyVersion old) {
+        if (isRestoring) {
+            table.delete(rows.change(old.getModRevision(), old.getChange()));
+            storedBytes -= old.getBytes();
+        } else {
+            table.put(
+                    rows.older(key, old.getModRevision(), old.getChange()),
+                    old.toBuilder().clearValue().setReplacedAt(number).build().toByteArray());
+        }
+    }
+
+    /** The row of the newest version of a key. */
+    static byte[] newestRow(KeyVersion.Builder version, ByteString value) {
+        return (value.size() <= COPIED_VALUE_BYTES_MAX ? version.setValue(value) : version.clearValue())
+                .build()
+                .toByteArray();
     }
 }

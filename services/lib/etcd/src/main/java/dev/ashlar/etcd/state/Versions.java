@@ -8,21 +8,23 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyVersionOrBuilder;
 
 /** Versions of a keyspace's keys, and where their values are. Belongs to the thread that may use the table. */
-final class Versions {
+public final class Versions {
     /** Memory for the older versions of one window, and what each takes beside its key. */
     private static final int WINDOW_BYTES = 256 << 10;
 
     private static final int FOUND_BYTES = 160;
 
     /** Version of a key. */
-    record Found(ByteString key, KeyVersion version) {}
+    public record Found(ByteString key, KeyVersion version) {}
 
     /** Receiver of keys in their order. Must not read the table. */
     interface Visitor {
@@ -31,32 +33,77 @@ final class Versions {
     }
 
     private final Table table;
-    private final Rows rows;
-    private final Effort effort;
+    private final RowKeys rows;
+    private final ReadBudget budget;
 
-    Versions(Table table, Rows rows, Effort effort) {
+    Versions(Table table, RowKeys rows, ReadBudget budget) {
         this.table = table;
         this.rows = rows;
-        this.effort = effort;
+        this.budget = budget;
     }
 
     /** The newest version of a key; empty when the key does not exist. */
-    Optional<KeyVersion> newest(ByteString key) throws IOException {
+    public Optional<KeyVersion> newest(ByteString key) throws IOException {
         Optional<byte[]> row = table.get(rows.newest(key));
         return row.isEmpty() ? Optional.empty() : Optional.of(version(row.get()));
     }
 
-    static KeyVersion version(byte[] row) throws InvalidProtocolBufferException {
+    public static KeyVersion version(byte[] row) throws InvalidProtocolBufferException {
         return KeyVersion.parseFrom(row);
     }
 
-    /** The key with the value that it had in a version. */
-    KeyValue value(KeyVersion version) throws IOException {
-        KeyValue value = change(version.getModRevision(), version.getChange())
-                .orElseThrow(() -> new IOException("the value of revision " + version.getModRevision() + " is missing"))
-                .getKv();
-        effort.bytes(value.getSerializedSize());
+    /** A version without the copy of its value. */
+    static KeyVersion withoutValue(KeyVersion version) {
+        return version.hasValue() ? version.toBuilder().clearValue().build() : version;
+    }
+
+    /** Length of a version's row up to the copy of its value. That part is a valid row too. */
+    public static int bytesWithoutValue(byte[] row) {
+        CodedInputStream in = CodedInputStream.newInstance(row);
+        int length = 0;
+        try {
+            for (int tag = in.readTag(); tag != 0 && tag >>> 3 != KeyVersion.VALUE_FIELD_NUMBER; tag = in.readTag()) {
+                in.skipField(tag);
+                length = in.getTotalBytesRead();
+            }
+            return length;
+        } catch (IOException damaged) {
+            return row.length; // Whoever parses the row reports it.
+        }
+    }
+
+    /** A key with the value that it had in a version. Counts for the budget. */
+    public KeyValue value(ByteString key, KeyVersion version) throws IOException {
+        KeyValue value = read(key, version).orElseThrow(() -> missing(version));
+        budget.bytes(value.getSerializedSize());
         return value;
+    }
+
+    /** A key with the value that it had in a version; empty when a compaction has deleted the value. */
+    Optional<KeyValue> read(ByteString key, KeyVersion version) throws IOException {
+        return version.hasValue()
+                ? Optional.of(
+                        keyValue(key, version).setValue(version.getValue()).build())
+                : change(version.getModRevision(), version.getChange()).map(KeyChange::getKv);
+    }
+
+    /** Whether a version has this value. */
+    boolean hasValue(ByteString key, KeyVersion version, ByteString value) throws IOException {
+        return read(key, version).orElseThrow(() -> missing(version)).getValue().equals(value);
+    }
+
+    private static IOException missing(KeyVersion version) {
+        return new IOException("the value of revision " + version.getModRevision() + " is missing");
+    }
+
+    /** What etcd's API shows of a version, apart from its value. */
+    static KeyValue.Builder keyValue(ByteString key, KeyVersionOrBuilder version) {
+        return KeyValue.newBuilder()
+                .setKey(key)
+                .setCreateRevision(version.getCreateRevision())
+                .setModRevision(version.getModRevision())
+                .setVersion(version.getVersion())
+                .setLease(version.getLease());
     }
 
     /** A change; empty when a compaction has deleted it. */
@@ -68,23 +115,23 @@ final class Versions {
     /** Visits the keys that exist in a range. */
     void newestIn(KeyRange range, Visitor visitor) throws IOException {
         if (range.isOneKey()) {
-            effort.row();
+            budget.row();
             Optional<KeyVersion> newest = newest(range.key());
             newest.ifPresent(version -> visitor.visit(new Found(range.key(), version)));
         } else if (!range.isEmpty()) {
-            table.scan(range.low(rows, Rows.NEWEST), range.high(rows, Rows.NEWEST), (row, value) -> {
-                effort.row();
-                return visitor.visit(new Found(Rows.keyOfNewest(row), version(value)));
+            table.scan(range.low(rows, RowKeys.NEWEST), range.high(rows, RowKeys.NEWEST), (row, value) -> {
+                budget.row();
+                return visitor.visit(new Found(RowKeys.keyOfNewest(row), version(value)));
             });
         }
     }
 
-    /** Keys that exist in a range. */
-    List<Found> newestIn(KeyRange range) throws IOException {
+    /** Keys that exist in a range, without the copies of their values. */
+    public List<Found> newestIn(KeyRange range) throws IOException {
         List<Found> found = new ArrayList<>();
         newestIn(range, one -> {
-            effort.retain(one.key().size() + FOUND_BYTES);
-            return found.add(one);
+            budget.retain(one.key().size() + FOUND_BYTES);
+            return found.add(new Found(one.key(), withoutValue(one.version())));
         });
         return found;
     }
@@ -114,12 +161,14 @@ final class Versions {
         Window(long revision, KeyRange range) throws IOException {
             this.revision = revision;
             this.range = range;
-            table.scan(range.low(rows, Rows.OLDER), range.high(rows, Rows.OLDER), this::add);
-            older.removeIf(found -> found.version().getDeleted());
+            table.scan(range.low(rows, RowKeys.OLDER), range.high(rows, RowKeys.OLDER), this::add);
+            // A compacted version may outlive the deletion that followed it, for the history of /v1/kv.
+            older.removeIf(found -> found.version().getDeleted()
+                    || (found.version().getReplacedAt() != 0 && found.version().getReplacedAt() <= revision));
         }
 
         private boolean add(byte[] row, byte[] value) throws IOException {
-            ByteString key = Rows.keyOfOlder(row);
+            ByteString key = RowKeys.keyOfOlder(row);
             if (!key.equals(lastKey)) {
                 if (bytes >= WINDOW_BYTES) {
                     next = Optional.of(key);
@@ -128,7 +177,7 @@ final class Versions {
                 lastKey = key;
                 bytes += key.size() + FOUND_BYTES;
             }
-            effort.row();
+            budget.row();
             KeyVersion version = version(value);
             if (version.getModRevision() <= revision) {
                 if (!older.isEmpty() && older.peekLast().key().equals(key)) {

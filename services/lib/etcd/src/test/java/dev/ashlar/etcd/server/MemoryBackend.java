@@ -43,12 +43,13 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.MemoryTable;
+import dev.ashlar.etcd.state.MvccKeyspace;
 import dev.ashlar.etcd.state.Table;
 
 /** A keyspace in memory that answers at once. Any thread. */
 final class MemoryBackend implements Backend {
     private final Table.Changing table = MemoryTable.empty();
-    private final Keyspace keyspace;
+    private final MvccKeyspace keyspace;
     private final Load load;
     private final ChangePages pages;
     private final AtomicInteger problemChecks = new AtomicInteger();
@@ -72,7 +73,7 @@ final class MemoryBackend implements Backend {
     MemoryBackend(Budget budget) throws IOException {
         load = Load.ofStore(budget).ofKeyspace(0);
         pages = new ChangePages(load, this::read);
-        keyspace = Keyspace.open(table, 0);
+        keyspace = MvccKeyspace.open(table, 0);
     }
 
     void put(String key, String value) {

@@ -31,12 +31,12 @@ class BackupsTest {
     private static final long LEASE = 7;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    private final Keyspace saved = open();
-    private final Keyspace restored = open();
+    private final MvccKeyspace saved = open();
+    private final MvccKeyspace restored = open();
 
-    private static Keyspace open() {
+    private static MvccKeyspace open() {
         try {
-            return Keyspace.open(MemoryTable.empty(), 0);
+            return MvccKeyspace.open(MemoryTable.empty(), 0);
         } catch (IOException impossible) {
             throw new AssertionError(impossible);
         }
@@ -50,17 +50,18 @@ class BackupsTest {
                 .build();
     }
 
-    private static Applied apply(Keyspace keyspace, KeyspaceCommand.Builder command, long nowMs) throws IOException {
+    private static Applied apply(MvccKeyspace keyspace, KeyspaceCommand.Builder command, long nowMs)
+            throws IOException {
         return keyspace.apply(command.build(), nowMs);
     }
 
-    private static RangeResponse all(Keyspace keyspace) throws IOException {
+    private static RangeResponse all(MvccKeyspace keyspace) throws IOException {
         return (RangeResponse) keyspace.range(
                         RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build())
                 .answer();
     }
 
-    private static List<List<SavedRow>> parts(Keyspace keyspace) throws IOException {
+    private static List<List<SavedRow>> parts(MvccKeyspace keyspace) throws IOException {
         List<List<SavedRow>> parts = new ArrayList<>();
         for (List<SavedRow> part = keyspace.saved(Optional.empty());
                 !part.isEmpty();
@@ -70,7 +71,7 @@ class BackupsTest {
         return parts;
     }
 
-    private static void restore(Keyspace keyspace, List<SavedRow> part, long nowMs) throws IOException {
+    private static void restore(MvccKeyspace keyspace, List<SavedRow> part, long nowMs) throws IOException {
         apply(
                 keyspace,
                 KeyspaceCommand.newBuilder()
@@ -119,7 +120,7 @@ class BackupsTest {
             restore(restored, part, 50_000);
         }
         restore(restored, parts(saved).getFirst(), 70_000);
-        Keyspace once = open();
+        MvccKeyspace once = open();
         for (List<SavedRow> part : parts(saved)) {
             restore(once, part, 50_000);
         }
@@ -143,11 +144,11 @@ class BackupsTest {
     @Test
     void aNamedKeyspaceLeavesAGapAlsoWhenTheTimeOfItsShardLags() throws IOException {
         fill();
-        Keyspace first = Keyspace.open(MemoryTable.empty(), 1);
+        MvccKeyspace first = MvccKeyspace.open(MemoryTable.empty(), 1);
         for (List<SavedRow> part : parts(saved)) {
             restore(first, part, 5_000_000);
         }
-        Keyspace lagging = Keyspace.open(MemoryTable.empty(), 1);
+        MvccKeyspace lagging = MvccKeyspace.open(MemoryTable.empty(), 1);
 
         for (List<SavedRow> part : parts(first)) {
             restore(lagging, part, 4_000_000);

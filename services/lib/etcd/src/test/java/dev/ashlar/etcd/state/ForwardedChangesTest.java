@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ForwardedChangesTest {
     private static final long SEED = 36;
 
-    private static Changes all(Keyspace keyspace, long from) throws IOException {
+    private static Changes all(MvccKeyspace keyspace, long from) throws IOException {
         return keyspace.changes(new ChangeQuery(from, 0, true, Integer.MAX_VALUE, false));
     }
 
@@ -42,7 +42,7 @@ class ForwardedChangesTest {
     @Test
     void pagesFromAnOldLeaderAndFromANewOneHaveEveryEventOnce() throws IOException {
         Random random = new Random(SEED);
-        Keyspace keyspace = Keyspace.open(MemoryTable.empty(), 0);
+        MvccKeyspace keyspace = MvccKeyspace.open(MemoryTable.empty(), 0);
         for (int revision = 0; revision < 30; revision++) {
             TxnRequest.Builder txn = TxnRequest.newBuilder();
             for (int key = random.nextInt(12); key >= 0; key--) {

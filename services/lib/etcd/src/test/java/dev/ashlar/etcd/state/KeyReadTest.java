@@ -22,8 +22,13 @@ class KeyReadTest {
 
     @Test
     void anAnswerIsThatOfAViewWhateverChangesBetweenItsReads() throws IOException {
-        Keyspace keyspace = Keyspace.open(table, 0);
+        MvccKeyspace keyspace = MvccKeyspace.open(table, 0);
         Table changing = new Table() {
+            @Override
+            public void scanBackward(byte[] low, byte[] high, Visitor visitor) {
+                throw new AssertionError("no read of etcd scans backward");
+            }
+
             @Override
             public Optional<byte[]> get(byte[] key) throws IOException {
                 change(keyspace);
@@ -63,7 +68,7 @@ class KeyReadTest {
         return ByteString.copyFromUtf8("key-" + random.nextInt(3));
     }
 
-    private void change(Keyspace keyspace) throws IOException {
+    private void change(MvccKeyspace keyspace) throws IOException {
         KeyspaceCommand.Builder command = KeyspaceCommand.newBuilder();
         if (random.nextInt(4) == 0) {
             command.setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key()));

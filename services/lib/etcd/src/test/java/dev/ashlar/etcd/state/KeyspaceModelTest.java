@@ -56,7 +56,7 @@ class KeyspaceModelTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void agreesWithModel(long seed) throws IOException {
         Random random = new Random(seed);
-        Keyspace keyspace = Keyspace.open(table, 7);
+        MvccKeyspace keyspace = MvccKeyspace.open(table, 7);
         // Revisions 0 and 1 are empty, as in etcd.
         revisions.add(new TreeMap<>(KeyRange::compare));
         revisions.add(new TreeMap<>(KeyRange::compare));
@@ -66,7 +66,7 @@ class KeyspaceModelTest {
                 case 1 -> apply(keyspace, KeyspaceCommand.newBuilder().setCleaning(Cleaning.getDefaultInstance()));
                 case 2, 3 -> deleteRange(keyspace, random);
                 case 4 -> txn(keyspace, random);
-                case 5 -> keyspace = Keyspace.open(table, 7);
+                case 5 -> keyspace = MvccKeyspace.open(table, 7);
                 default -> put(keyspace, random);
             }
             assertThat(keyspace.revision()).isEqualTo(revisions.size() - 1L);
@@ -75,7 +75,7 @@ class KeyspaceModelTest {
         checkEvents(keyspace);
     }
 
-    private static Applied apply(Keyspace keyspace, KeyspaceCommand.Builder command) throws IOException {
+    private static Applied apply(MvccKeyspace keyspace, KeyspaceCommand.Builder command) throws IOException {
         return keyspace.apply(command.build(), 1_000);
     }
 
@@ -89,7 +89,7 @@ class KeyspaceModelTest {
         return next;
     }
 
-    private void put(Keyspace keyspace, Random random) throws IOException {
+    private void put(MvccKeyspace keyspace, Random random) throws IOException {
         ByteString key = any(random);
         TreeMap<ByteString, String> next = next();
         next.put(key, "value " + revisions.size());
@@ -104,7 +104,7 @@ class KeyspaceModelTest {
                 .build();
     }
 
-    private void deleteRange(Keyspace keyspace, Random random) throws IOException {
+    private void deleteRange(MvccKeyspace keyspace, Random random) throws IOException {
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
                 .setKey(any(random))
                 .setRangeEnd(random.nextBoolean() ? ByteString.EMPTY : any(random))
@@ -118,7 +118,7 @@ class KeyspaceModelTest {
     }
 
     /** Deletes one key and puts two others, or is refused as a whole because its last step names an unknown lease. */
-    private void txn(Keyspace keyspace, Random random) throws IOException {
+    private void txn(MvccKeyspace keyspace, Random random) throws IOException {
         ByteString deleted = any(random);
         TreeMap<ByteString, String> next = next();
         next.remove(deleted);
@@ -141,7 +141,7 @@ class KeyspaceModelTest {
         }
     }
 
-    private void compact(Keyspace keyspace, Random random) throws IOException {
+    private void compact(MvccKeyspace keyspace, Random random) throws IOException {
         long revision = random.nextInt(revisions.size() + 1);
         KeyspaceCommand.Builder command = KeyspaceCommand.newBuilder()
                 .setCompaction(CompactionRequest.newBuilder().setRevision(revision));
@@ -157,12 +157,12 @@ class KeyspaceModelTest {
         }
     }
 
-    private static Message hash(Keyspace keyspace, long revision) throws IOException {
+    private static Message hash(MvccKeyspace keyspace, long revision) throws IOException {
         return keyspace.hash(HashKVRequest.newBuilder().setRevision(revision).build())
                 .answer();
     }
 
-    private void checkReads(Keyspace keyspace, Random random) throws IOException {
+    private void checkReads(MvccKeyspace keyspace, Random random) throws IOException {
         if (compacted > 0) {
             assertThat(hash(keyspace, compacted))
                     .as("hash since the compaction")
@@ -200,7 +200,7 @@ class KeyspaceModelTest {
     }
 
     /** The events after the compacted revision lead from each map to the next one, and their size is known. */
-    private void checkEvents(Keyspace keyspace) throws IOException {
+    private void checkEvents(MvccKeyspace keyspace) throws IOException {
         TreeMap<ByteString, String> now = new TreeMap<>(KeyRange::compare);
         now.putAll(revisions.get((int) Math.max(1, compacted)));
         long next = Math.max(1, compacted) + 1;
@@ -226,8 +226,8 @@ class KeyspaceModelTest {
             next = changes.to() + 1;
         }
         long[] bytes = new long[1];
-        Rows rows = new Rows(7);
-        table.scan(rows.change(0, 0), rows.end(Rows.CHANGE), (row, value) -> {
+        RowKeys rows = new RowKeys(7);
+        table.scan(rows.change(0, 0), rows.end(RowKeys.CHANGE), (row, value) -> {
             bytes[0] += value.length;
             return true;
         });

@@ -103,7 +103,7 @@ class KeyspacesTest {
 
     private int rowsOf(int keyspace) throws IOException {
         int[] count = new int[1];
-        table.scan(new Rows(keyspace).first(), new Rows(keyspace).last(), (row, value) -> {
+        table.scan(new RowKeys(keyspace).first(), new RowKeys(keyspace).last(), (row, value) -> {
             count[0]++;
             return true;
         });

@@ -23,11 +23,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LeasesTest {
     private static final long LEASE = 5;
 
-    private Keyspace keyspace;
+    private MvccKeyspace keyspace;
 
     @BeforeEach
     void grantTenSeconds() throws IOException {
-        keyspace = Keyspace.open(MemoryTable.empty(), 0);
+        keyspace = MvccKeyspace.open(MemoryTable.empty(), 0);
         apply(
                 KeyspaceCommand.newBuilder()
                         .setLeaseGrant(

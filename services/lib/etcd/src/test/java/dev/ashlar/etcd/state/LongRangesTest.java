@@ -25,13 +25,13 @@ class LongRangesTest {
     private static final int KEYS = 20_000;
 
     private final Table.Changing table = MemoryTable.empty();
-    private Keyspace keyspace;
+    private MvccKeyspace keyspace;
     private long revision;
     private int scannedRows;
 
     @BeforeEach
     void fill() throws IOException {
-        keyspace = Keyspace.open(table, 0);
+        keyspace = MvccKeyspace.open(table, 0);
         for (int i = 0; i < KEYS; i++) {
             put(key(i), "first");
             if (i % 5 == 0) {
@@ -103,6 +103,11 @@ class LongRangesTest {
 
     private Keyspace view() throws IOException {
         Table counting = new Table() {
+            @Override
+            public void scanBackward(byte[] low, byte[] high, Visitor visitor) {
+                throw new AssertionError("no read of etcd scans backward");
+            }
+
             @Override
             public Optional<byte[]> get(byte[] key) throws IOException {
                 return table.get(key);

@@ -14,6 +14,11 @@ public final class MemoryTable {
         public void scan(byte[] low, byte[] high, Visitor visitor) {
             // There are no rows.
         }
+
+        @Override
+        public void scanBackward(byte[] low, byte[] high, Visitor visitor) {
+            // There are no rows.
+        }
     };
 
     private MemoryTable() {}

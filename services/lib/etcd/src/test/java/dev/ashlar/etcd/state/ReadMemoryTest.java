@@ -30,7 +30,7 @@ class ReadMemoryTest {
 
     private final Table.Changing table = MemoryTable.empty();
     private final Account account = new Budget(Budget.Sizes.ofHeap(256 << 20)).account(1);
-    private Keyspace keyspace;
+    private MvccKeyspace keyspace;
 
     private static ByteString text(String text) {
         return ByteString.copyFromUtf8(text);
@@ -42,7 +42,7 @@ class ReadMemoryTest {
 
     @BeforeEach
     void fill() throws IOException {
-        keyspace = Keyspace.open(table, 0);
+        keyspace = MvccKeyspace.open(table, 0);
         for (int i = 0; i < KEYS; i++) {
             apply(KeyspaceCommand.newBuilder().setPut(put("k" + i, VALUE_BYTES)));
         }

@@ -63,8 +63,16 @@ public abstract class RocksStateMachine implements StateMachine {
      * @param formatVersion version of the subclass's data, from 1; a database with a higher version is refused
      */
     protected RocksStateMachine(RocksResources resources, Path directory, int formatVersion) {
+        this(resources, directory, formatVersion, formatVersion);
+    }
+
+    /** For a subclass whose states begin with one version, and get a newer one by {@link #raiseFormat}. */
+    protected RocksStateMachine(RocksResources resources, Path directory, int firstVersion, int newestVersion) {
         this.database = new StateDatabase(
-                resources, new StateDirectory(directory), new StateFormat(formatVersion), index -> applied = index);
+                resources,
+                new StateDirectory(directory),
+                new StateFormat(firstVersion, newestVersion),
+                index -> applied = index);
     }
 
     // ---- implemented by the subclass
@@ -98,6 +106,11 @@ public abstract class RocksStateMachine implements StateMachine {
             database.abandon();
             throw e;
         }
+    }
+
+    /** Writes a newer version with this turn. Programs that do not read it refuse the state, and its snapshots. */
+    protected final void raiseFormat(int version) {
+        batch.put(StateFormat.FORMAT, Numbers.toBytes(version));
     }
 
     /** The batch with the effects of this turn. */

@@ -19,12 +19,18 @@ final class StateFormat {
     /** Key of the applied index, which is written in the same batch as the effects of its entry. */
     static final byte[] APPLIED = "mapplied".getBytes(StandardCharsets.US_ASCII);
 
-    private static final byte[] FORMAT = "mformat".getBytes(StandardCharsets.US_ASCII);
+    /** Key of the version. */
+    static final byte[] FORMAT = "mformat".getBytes(StandardCharsets.US_ASCII);
 
+    private final int first;
     private final int version;
 
-    /** @param version version of the subclass's data, from 1 */
-    StateFormat(int version) {
+    /**
+     * @param first version of a new state, from 1
+     * @param version newest version that the subclass reads
+     */
+    StateFormat(int first, int version) {
+        this.first = first;
         this.version = version;
     }
 
@@ -39,7 +45,7 @@ final class StateFormat {
         check(path, format);
         long index = Numbers.fromBytes(db.get(APPLIED));
         if (format == null) {
-            db.put(options, FORMAT, Numbers.toBytes(version));
+            db.put(options, FORMAT, Numbers.toBytes(first));
         }
         return index;
     }

@@ -1,7 +1,5 @@
 package dev.ashlar.raft.state;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -9,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
@@ -17,6 +16,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Prototypes of the row layouts of ADR 014 on RocksDB with the product's options. Prints CPU time of the process, so
@@ -120,7 +121,7 @@ class RowLayoutsBenchmark {
             put(key((int) (revision++ * 7_919 % KEYS)), value);
             if (i % BATCH == BATCH - 1) {
                 try (WriteBatch rows = new WriteBatch(batch.toBytes());
- WriteOptions noLog = new WriteOptions().setDisableWAL(true)) {
+                        WriteOptions noLog = new WriteOptions().setDisableWAL(true)) {
                     db.write(noLog, rows);
                 }
                 batch.clear();

@@ -97,7 +97,7 @@ public class LeaderLookups {
                 replica.group()
                         .submit(KvSubmission.ofRange(
                                 range, found, format, replica.nowMs(), idempotencyKey.get(), told));
-            } else if (found.deletions().isEmpty()) {
+            } else if (found.keys().isEmpty()) {
                 told.applied(new KvResult.RangeDeleted(0, found.boundary(), found.lastKey()));
             } else {
                 replica.group().submit(new RangeEntry(found, format, replica.nowMs(), told));

@@ -7,13 +7,15 @@ import java.util.Optional;
 import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.kv.Item;
 import dev.ashlar.store.kv.KeyHistory;
+import dev.ashlar.store.kv.ScanPage;
 
 /** Items as clients get them. Pure. */
 final class ScanJson {
     private ScanJson() {}
 
     /** @param nowMs by the clock that the items expire by */
-    static PageText page(List<Item> items, Optional<String> cursor, boolean keysOnly, long nowMs) {
+    static PageText page(ScanPage found, Optional<String> cursor, boolean keysOnly, long nowMs) {
+        List<Item> items = found.items();
         PageText page = new PageText();
         StringBuilder out = page.text().append("{\"items\":[");
         for (int i = 0; i < items.size(); i++) {
@@ -24,7 +26,7 @@ final class ScanJson {
         }
         out.append("],\"cursor\":");
         cursor.ifPresentOrElse(text -> JsonText.quote(out, text), () -> out.append("null"));
-        out.append("}\n");
+        out.append(found.omits() ? ",\"omitted\":true}\n" : "}\n");
         return page.end();
     }
 

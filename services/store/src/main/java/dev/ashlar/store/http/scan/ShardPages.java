@@ -161,7 +161,8 @@ public class ShardPages {
                                         item.createRevision(),
                                         shardTimeMs.isPresent() ? item.expiresAtMs() + aheadMs : 0))
                         .toList(),
-                page.more());
+                page.more(),
+                page.omits());
     }
 
     private CompletableFuture<ScanPage> local(Replica replica, ScanRequest request) {

@@ -97,8 +97,9 @@ class ReleasedDataTest {
             if (expected.has("keyspaces")) {
                 eventually("the keyspaces", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
             } else {
-                keyspacesComeWithFinalize(expected);
+                assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString()).contains("ashlar finalize");
             }
+            checkMigration(expected);
         } finally {
             cluster.destroy();
             if (!cluster.waitFor(LocalCluster.WAIT_MAX)) {
@@ -127,17 +128,21 @@ class ReleasedDataTest {
         }
     }
 
-    private static void keyspacesComeWithFinalize(JsonNode expected) {
-        assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString()).contains("ashlar finalize");
+    private static void checkMigration(JsonNode expected) {
 
         eventually("finalize", () -> COORDINATOR.post("/v1/finalize", ""));
 
-        eventually("the keyspace default", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
+        eventually("the keys during the migration", new StoredKeys(STORE, expected)::checkOpened);
+        eventually("the end of the migration", () -> assertThat(
+                        COORDINATOR.get("/v1/cluster").path("shards"))
+                .isNotEmpty()
+                .allMatch(shard -> shard.path("data").path("format").asInt() == DataDirectory.FORMAT));
+        eventually("the keys in the new format", new StoredKeys(STORE, expected)::checkOpened);
+        eventually("the keyspaces in the new format", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
         eventually("a put", () -> assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString())
                 .contains("revision"));
         eventually("a new keyspace", () -> assertThat(
                         AshlarCli.run(STORE.url(), "keyspace", "create", "team").exit())
                 .isZero());
-        eventually("the keys in the new format", new StoredKeys(STORE, expected)::checkOpened);
     }
 }

@@ -22,8 +22,9 @@ public final class ExportCommand implements Command {
     public Syntax syntax() {
         return new Syntax("export", "Write keys as readable text, one line of JSON each.")
                 .description(
-                        "Text values are written as text, others in base64. A key with a TTL has its remaining time,"
-                                + " which starts again at the import. Leases of etcd's API are not exported. For a copy"
+                        "Text values are written as text, others in base64. A key with a TTL or an etcd lease has its"
+                                + " remaining time as a TTL, which starts again at the import. Keys that only etcd's API can"
+                                + " write are left out, with a warning. For a complete copy"
                                 + " with a checksum, use `ashlar backup`.")
                 .optional("PREFIX", "Only keys that start with it.")
                 .examples(
@@ -47,8 +48,15 @@ public final class ExportCommand implements Command {
             throw failed;
         }
         out.flush();
+        if (pages.hasOmitted()) {
+            warn(root, "keys whose names are not UTF-8, or have more than " + Limits.KEY_BYTES_MAX + " bytes");
+        }
         root.terminal().err().println("exported " + count + (count == 1 ? " key" : " keys"));
         return ExitCode.OK.number();
+    }
+
+    private static void warn(Session root, String what) {
+        root.terminal().err().println("left out: " + what + ". An import could not write that; use `ashlar backup`");
     }
 
     private long export(KeyPages pages, Session root) throws InterruptedException {
@@ -57,7 +65,15 @@ public final class ExportCommand implements Command {
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
             for (JsonValue item : items) {
                 String base64 = item.path("value").asText();
-                String text = ValuePreview.text(Base64.getDecoder().decode(base64));
+                byte[] value = Base64.getDecoder().decode(base64);
+                if (value.length > Limits.VALUE_BYTES_MAX) {
+                    warn(
+                            root,
+                            ValuePreview.printable(item.path("key").asText()) + ", whose value has more than "
+                                    + Limits.VALUE_BYTES_MAX + " bytes");
+                    continue;
+                }
+                String text = ValuePreview.text(value);
                 out.println(JsonValue.line(JsonValue.object(
                         "op",
                         "put",
@@ -69,9 +85,8 @@ public final class ExportCommand implements Command {
                         item.path("content_type"),
                         "ttl",
                         item.has("expires_in_ms")
-                                ? Math.max(
-                                                Limits.TTL_MS_MIN,
-                                                item.path("expires_in_ms").asLong()) + "ms"
+                                ? Math.clamp(item.path("expires_in_ms").asLong(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX)
+                                        + "ms"
                                 : null)));
                 count++;
             }

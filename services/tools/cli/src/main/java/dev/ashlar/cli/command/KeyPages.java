@@ -14,12 +14,18 @@ final class KeyPages {
     private final ApiClient stores;
     private final Map<String, String> query;
     private long left;
+    private boolean hasOmitted;
 
     /** @param limit of all pages together, or null */
     KeyPages(ApiClient stores, Map<String, String> query, Long limit) {
         this.stores = stores;
         this.query = new LinkedHashMap<>(query);
         this.left = limit == null ? Long.MAX_VALUE : limit;
+    }
+
+    /** Whether the server has passed over keys whose names only etcd's API can show. */
+    boolean hasOmitted() {
+        return hasOmitted;
     }
 
     /** The next items; none at the end. */
@@ -29,6 +35,7 @@ final class KeyPages {
             query.put("limit", Long.toString(Math.min(left, Limits.SCAN_LIMIT_MAX)));
             JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + Paths.query(query))));
             items = page.path("items");
+            hasOmitted |= page.has("omitted");
             String cursor = page.path("cursor").asText();
             left = cursor.isEmpty() ? 0 : left - items.size();
             query.put("cursor", cursor);

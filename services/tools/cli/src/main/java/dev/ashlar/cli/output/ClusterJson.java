@@ -9,6 +9,7 @@ import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.ReplicaInfo;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreLoad;
@@ -91,7 +92,8 @@ public final class ClusterJson {
                 json.path("preferred_leader").asLong(),
                 json.path("leader_replica").asLong(),
                 json.path("term").asInt(),
-                json.path("revision").asLong());
+                json.path("revision").asLong(),
+                new ShardFormat(json.path("data").path("format").asInt(), text(json.path("data"), "migration")));
     }
 
     private static StoreInfo store(JsonValue json) {

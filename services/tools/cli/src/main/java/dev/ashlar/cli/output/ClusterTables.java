@@ -32,6 +32,10 @@ public final class ClusterTables {
         if (!list(view.shards()).isEmpty()) {
             out.println();
             shards(list(view.shards()), stores, colors).print(out);
+            view.shards().stream()
+                    .filter(shard -> !shard.data().migration().isEmpty())
+                    .forEach(shard -> out.println("shard " + shard.shard() + ": migration to the new data format: "
+                            + colors.notice(text(shard.data().migration()))));
         }
         if (!stores.isEmpty()) {
             out.println();

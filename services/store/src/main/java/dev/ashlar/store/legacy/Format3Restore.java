@@ -1,11 +1,7 @@
-package dev.ashlar.etcd.state;
+package dev.ashlar.store.legacy;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-
-import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.etcd.proto.AuthRow;
@@ -15,99 +11,36 @@ import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedKey;
-import dev.ashlar.etcd.proto.SavedLease;
 import dev.ashlar.etcd.proto.SavedRow;
+import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.LeaseTable;
+import dev.ashlar.etcd.state.RowKeys;
+import dev.ashlar.etcd.state.Table;
+import dev.ashlar.etcd.state.Versions;
 
-/**
- * What a backup has of a keyspace, and how it comes back.
- *
- * <ol>
- *   <li>Every key comes back with its revisions, which clients compare, and every lease with its whole time to live.
- *   <li>The keyspace goes on at a higher revision than the saved one can have reached later, and all history before it is
- *       compacted. So a watch that began before the restore must begin anew, as after a restore of etcd with {@code --bump-revision} and
- *       {@code --mark-compacted}.
- * </ol>
- */
-final class Backups {
+/** The restore of a keyspace from the parts of a backup, as data format 3 applies it. */
+final class Format3Restore {
     /** Room for the revisions that were given out after a backup, when the time of the shard lags after an outage. */
     private static final long REVISION_GAP = 1_000_000_000L;
 
-    private static final int PART_KEYS = 1_000;
-    private static final long PART_BYTES = 1 << 20;
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
-
     private final Table.Changing table;
-    private final Rows rows;
+    private final RowKeys rows;
     private final Versions versions;
-    private final Leases leases;
+    private final LeaseTable leases;
 
-    Backups(Table.Changing table, Rows rows, Versions versions, Leases leases) {
+    Format3Restore(Table.Changing table, RowKeys rows, Versions versions, LeaseTable leases) {
         this.table = table;
         this.rows = rows;
         this.versions = versions;
         this.leases = leases;
     }
 
-    /** See {@link Keyspace#saved}. */
-    List<SavedRow> next(Optional<SavedRow> last, AuthRow auth, KeyspaceCounters counters) throws IOException {
-        if (counters.getRestoring()) {
-            throw EtcdError.RESTORING.exception();
-        }
-        if ((last.isEmpty() && isNew(auth, counters))
-                || last.filter(SavedRow::hasRevision).isPresent()) {
-            return List.of();
-        }
-        // When no client of etcd's API has changed anything, the backup has all keys as those of the other API.
-        List<SavedRow> keys = counters.getUsed()
-                ? keysAfter(last.map(row -> row.getKey().getKv().getKey()).orElse(ByteString.EMPTY))
-                : List.of();
-        return keys.isEmpty() ? end(auth, counters.getRevision()) : keys;
-    }
-
     private boolean isNew(AuthRow auth, KeyspaceCounters counters) throws IOException {
         return counters.getRevision() == Keyspace.FIRST_REVISION
                 && auth.equals(AuthRow.getDefaultInstance())
                 && leases.all().isEmpty();
-    }
-
-    /** The keys after {@code last}, about a mebibyte of them; empty at the end. */
-    List<SavedRow> keysAfter(ByteString last) throws IOException {
-        List<Versions.Found> found = new ArrayList<>();
-        versions.newestIn(new KeyRange(last.concat(ZERO), ZERO), one -> {
-            found.add(one);
-            return found.size() < PART_KEYS;
-        });
-        List<SavedRow> part = new ArrayList<>();
-        long bytes = 0;
-        for (Versions.Found one : found) {
-            if (bytes >= PART_BYTES) {
-                break;
-            }
-            KeyValue value = versions.value(one.version());
-            bytes += value.getSerializedSize();
-            part.add(SavedRow.newBuilder()
-                    .setKey(SavedKey.newBuilder()
-                            .setKv(value)
-                            .setChange(one.version().getChange()))
-                    .build());
-        }
-        return part;
-    }
-
-    /** What follows the last key. */
-    private List<SavedRow> end(AuthRow auth, long revision) throws IOException {
-        List<SavedRow> part = new ArrayList<>();
-        if (!auth.equals(AuthRow.getDefaultInstance())) {
-            part.add(SavedRow.newBuilder().setAuth(auth).build());
-        }
-        for (long lease : leases.all()) {
-            long ttlS = leases.get(lease).orElseThrow().getTtlS();
-            part.add(SavedRow.newBuilder()
-                    .setLease(SavedLease.newBuilder().setId(lease).setTtlS(ttlS))
-                    .build());
-        }
-        part.add(SavedRow.newBuilder().setRevision(revision).build());
-        return part;
     }
 
     /**

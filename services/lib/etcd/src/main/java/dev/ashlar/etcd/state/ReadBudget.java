@@ -8,7 +8,7 @@ import dev.ashlar.common.memory.Reservation;
  * Limits for what one request looks at. For a command they depend on the log alone, so every replica refuses the same ones
  * (S3): all shards of a store wait while it is applied, and each replica builds its answer.
  */
-final class Effort {
+public final class ReadBudget {
     private static final int COMMAND_ROWS_MAX = 50_000;
     static final long COMMAND_BYTES_MAX = 8 << 20;
     /** Limit for the commands of a log entry together, whose answers exist at the same time. */
@@ -46,18 +46,18 @@ final class Effort {
 
     private long neededBytes;
 
-    private Effort(long rowsMax, long bytesMax) {
+    private ReadBudget(long rowsMax, long bytesMax) {
         this.rowsMax = rowsMax;
         this.bytesMax = bytesMax;
     }
 
-    static Effort ofCommands() {
-        return new Effort(COMMAND_ROWS_MAX, COMMAND_BYTES_MAX);
+    static ReadBudget ofCommands() {
+        return new ReadBudget(COMMAND_ROWS_MAX, COMMAND_BYTES_MAX);
     }
 
     /** Limits for reads outside the log: only the memory of this process matters. */
-    static Effort ofReads() {
-        return new Effort(
+    static ReadBudget ofReads() {
+        return new ReadBudget(
                 Long.MAX_VALUE,
                 Math.clamp(Runtime.getRuntime().maxMemory() / READ_SHARE, READ_BYTES_MIN, READ_BYTES_MAX));
     }

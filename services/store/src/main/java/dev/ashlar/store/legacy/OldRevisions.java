@@ -1,4 +1,4 @@
-package dev.ashlar.store.replica;
+package dev.ashlar.store.legacy;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -6,10 +6,10 @@ import java.util.Deque;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /**
- * Choice of the revision to which a leader compacts the keyspace that has the keys of {@code /v1/kv}: every write there makes
+ * Choice of the revision to which a leader at data format 3 compacts the keyspace that has the keys of {@code /v1/kv}: every write there makes
  * a version, and no client may ever compact. Marks of the recent past tell what is old by age, number or size. One thread.
  */
-final class OldRevisions {
+public final class OldRevisions {
     static final long AGE_MAX_MS = 3_600_000;
     static final long REVISIONS_MAX = 1_000_000;
     static final long BYTES_MAX = 512L << 20;
@@ -32,7 +32,7 @@ final class OldRevisions {
      * @param isCleaning whether the last compaction is still being cleaned up. The next one waits: it would start the cleaning
      *     at the first key again, and under steady writes the last keys would never be reached
      */
-    long due(Seen keyspace, boolean isCleaning, long nowMs) {
+    public long due(Seen keyspace, boolean isCleaning, long nowMs) {
         Mark now = new Mark(nowMs, keyspace.revision(), keyspace.bytes());
         if (marks.isEmpty() || marks.getLast().isOlderBy(MARKS, now)) {
             marks.add(now);

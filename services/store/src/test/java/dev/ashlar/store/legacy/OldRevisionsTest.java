@@ -1,4 +1,4 @@
-package dev.ashlar.store.replica;
+package dev.ashlar.store.legacy;
 
 import org.junit.jupiter.api.Test;
 

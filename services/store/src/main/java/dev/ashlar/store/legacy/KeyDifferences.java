@@ -1,4 +1,4 @@
-package dev.ashlar.store.kv;
+package dev.ashlar.store.legacy;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -11,6 +11,9 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.KvView;
 
 /**
  * Search for keys in which {@code /v1/kv} and the keyspace {@code default} differ, on a view of both. Keys that
@@ -81,7 +84,7 @@ public final class KeyDifferences {
     private static boolean differ(Optional<Item> item, Optional<KeyValue> other) {
         if (item.isEmpty()) {
             KeyValue alone = other.orElseThrow();
-            return !JoinedKeys.nameOf(alone.getKey()).isEmpty() && JoinedKeys.fits(alone.getValue());
+            return !Keys.nameOf(alone.getKey().toByteArray()).isEmpty() && MirroredStore.fits(alone.getValue());
         }
         return other.isEmpty()
                 || !Arrays.equals(

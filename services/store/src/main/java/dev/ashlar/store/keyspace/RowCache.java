@@ -1,29 +1,38 @@
-package dev.ashlar.store.kv;
+package dev.ashlar.store.keyspace;
 
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import dev.ashlar.etcd.state.RowKeys;
+import dev.ashlar.etcd.state.Versions;
+
 /**
- * Cache of the metadata of keys that were written or checked lately, so that overwriting a key costs no read.
+ * Cache of the short rows that commands have read lately, so that overwriting a key costs no read. The newest version of a key
+ * is kept without the copy of its value.
  *
  * <p>The cache is set-associative, like that of a processor. A key may take any of the {@value #WAYS} places of two
  * sets. When all of them are taken, it evicts one of the other keys, in turn. With the choice of two sets, three
  * quarters of the table are full before that happens often (Azar et al., "Balanced Allocations", SIAM Journal on
  * Computing 29, 1999). The keys of a set are bytes in one array, which is created with the set's first key. So a cached
  * key leaves nothing for the garbage collector to copy, and a store without keys needs no memory for them. The cache
- * holds at most 65,536 keys, in 11 MiB whatever the number of shards.
+ * holds at most 65,536 keys, in 12 MiB whatever the number of shards.
  *
  * <p>Engine thread only, except {@link #newState}.
  */
-public final class RecentMetas {
+public final class RowCache {
     static final int WAYS = 4;
     private static final int SETS = 1 << 14;
-    /** Maximum length of a cached key, which bounds the memory. */
-    private static final int KEY_BYTES_MAX = 128;
-    /** Bytes for one key: its length, then the key. */
-    private static final int KEY_PLACE_BYTES = 1 + KEY_BYTES_MAX;
-    /** Number of fields of an {@link ItemMeta}. */
-    private static final int NUMBERS = 3;
+    /** Bytes for one row: the lengths of its key and its value, then both. */
+    private static final int PLACE_BYTES = 176;
+
+    private static final int LENGTHS_BYTES = 2;
+
+    /** In place of the length of a value: the row does not exist. */
+    private static final int ABSENT = 254;
+
+    /** In place of the length of a value: the row has become too long. */
+    private static final int UNKNOWN = 255;
 
     private final AtomicInteger states = new AtomicInteger();
     /** State and hash of the key at each place, so that most searches compare no other key; 0 for a free place. */
@@ -32,7 +41,6 @@ public final class RecentMetas {
     /** Keys of each set; null when the set has none. */
     private final byte[][] keys = new byte[SETS][];
 
-    private final long[] numbers = new long[SETS * WAYS * NUMBERS];
     private int nextEviction;
 
     /**
@@ -43,46 +51,60 @@ public final class RecentMetas {
         return states.incrementAndGet();
     }
 
-    /**
-     * Returns the metadata of a key in a state, or null when it is not cached.
-     *
-     * @param row the key as {@link Rows#key} returns it
-     */
-    ItemMeta get(int state, byte[] row) {
-        int place = find(tag(state, row), row);
+    /** Returns a row of a state, which is empty if it does not exist; null when that is not cached. */
+    @SuppressWarnings("NullableOptional") // Three outcomes, on the path of every write.
+    Optional<byte[]> get(int state, byte[] key) {
+        int place = find(tag(state, key), key);
         if (place < 0) {
             return null;
         }
-        int at = place * NUMBERS;
-        return numbers[at] == 0 ? ItemMeta.ABSENT : new ItemMeta(numbers[at], numbers[at + 1], numbers[at + 2]);
+        byte[] set = keys[place / WAYS];
+        int at = place % WAYS * PLACE_BYTES;
+        int length = Byte.toUnsignedInt(set[at + 1]);
+        int from = at + LENGTHS_BYTES + key.length;
+        return switch (length) {
+            case UNKNOWN -> null;
+            case ABSENT -> Optional.empty();
+            default -> Optional.of(Arrays.copyOfRange(set, from, from + length));
+        };
     }
 
-    /** Caches the current metadata of a key, or its absence, as a command or the database has shown it. */
-    void put(int state, byte[] row, ItemMeta meta) {
-        if (row.length - 1 > KEY_BYTES_MAX) {
-            return;
+    /** Caches a row that was read from the database. */
+    void read(int state, byte[] key, Optional<byte[]> row) {
+        if (LENGTHS_BYTES + key.length <= PLACE_BYTES) {
+            long tag = tag(state, key);
+            int place = find(tag, key);
+            if (place < 0) {
+                place = place(tag);
+                tags[place] = tag;
+            }
+            write(place, key, row);
         }
-        long tag = tag(state, row);
-        int place = find(tag, row);
-        if (place < 0) {
-            place = place(tag);
-            tags[place] = tag;
-            writeKey(place, row);
-        }
-        int at = place * NUMBERS;
-        numbers[at] = meta.revision();
-        numbers[at + 1] = meta.createRevision();
-        numbers[at + 2] = meta.expiresAtMs();
     }
 
-    private void writeKey(int place, byte[] row) {
+    /** Must be called with every change of a row. Rows that nobody has read are not cached. */
+    void changed(int state, byte[] key, Optional<byte[]> row) {
+        int place = find(tag(state, key), key);
+        if (place >= 0) {
+            write(place, key, row);
+        }
+    }
+
+    private void write(int place, byte[] key, Optional<byte[]> row) {
         if (keys[place / WAYS] == null) {
-            keys[place / WAYS] = new byte[WAYS * KEY_PLACE_BYTES];
+            keys[place / WAYS] = new byte[WAYS * PLACE_BYTES];
         }
         byte[] set = keys[place / WAYS];
-        int at = place % WAYS * KEY_PLACE_BYTES;
-        set[at] = (byte) (row.length - 1);
-        System.arraycopy(row, 1, set, at + 1, row.length - 1);
+        int at = place % WAYS * PLACE_BYTES;
+        set[at] = (byte) key.length;
+        System.arraycopy(key, 0, set, at + LENGTHS_BYTES, key.length);
+        int length = row.map(bytes -> RowKeys.isNewest(key) ? Versions.bytesWithoutValue(bytes) : bytes.length)
+                .orElse(0);
+        boolean fits = LENGTHS_BYTES + key.length + length <= PLACE_BYTES;
+        set[at + 1] = (byte) (row.isEmpty() ? ABSENT : fits ? length : UNKNOWN);
+        if (row.isPresent() && fits) {
+            System.arraycopy(row.get(), 0, set, at + LENGTHS_BYTES + key.length, length);
+        }
     }
 
     private int find(long tag, byte[] row) {
@@ -101,9 +123,9 @@ public final class RecentMetas {
 
     private boolean isKey(int place, byte[] row) {
         byte[] set = keys[place / WAYS];
-        int at = place % WAYS * KEY_PLACE_BYTES;
-        int length = Byte.toUnsignedInt(set[at]);
-        return length == row.length - 1 && Arrays.equals(set, at + 1, at + 1 + length, row, 1, row.length);
+        int at = place % WAYS * PLACE_BYTES;
+        int from = at + LENGTHS_BYTES;
+        return Arrays.equals(set, from, from + Byte.toUnsignedInt(set[at]), row, 0, row.length);
     }
 
     /** Returns the place for a new key: a free one, or that of the key to evict. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 import com.google.protobuf.ByteString;
 
@@ -16,25 +17,25 @@ import dev.ashlar.etcd.proto.LeaseRow;
  * Leases of a keyspace: until when they last by the shard's time, and which keys they have. Belongs to the thread that
  * may use the table.
  */
-final class Leases {
+public final class LeaseTable {
     private static final byte[] NOTHING = {};
     private static final long SECOND_MS = 1_000;
 
     private final Table.Changing table;
-    private final Rows rows;
+    private final RowKeys rows;
 
-    Leases(Table.Changing table, Rows rows) {
+    LeaseTable(Table.Changing table, RowKeys rows) {
         this.table = table;
         this.rows = rows;
     }
 
-    Optional<LeaseRow> get(long lease) throws IOException {
+    public Optional<LeaseRow> get(long lease) throws IOException {
         Optional<byte[]> row = table.get(rows.lease(lease));
         return row.isEmpty() ? Optional.empty() : Optional.of(LeaseRow.parseFrom(row.get()));
     }
 
     /** Begins or prolongs a lease. */
-    void renew(long lease, long ttlSeconds, long nowMs) throws IOException {
+    public void renew(long lease, long ttlSeconds, long nowMs) throws IOException {
         forgetExpiry(lease);
         long expiresAtMs = nowMs + ttlSeconds * SECOND_MS;
         LeaseRow row = LeaseRow.newBuilder()
@@ -53,13 +54,13 @@ final class Leases {
     }
 
     /** Ends a lease. Its keys must be gone. */
-    void end(long lease) throws IOException {
+    public void end(long lease) throws IOException {
         forgetExpiry(lease);
         table.delete(rows.lease(lease));
     }
 
     /** Moves a key from one lease to another; 0 stands for none. */
-    void move(ByteString key, long from, long to) {
+    public void move(ByteString key, long from, long to) {
         if (from == to) {
             return;
         }
@@ -72,25 +73,33 @@ final class Leases {
     }
 
     /** The keys of a lease, in their order: at most {@code max}. */
-    List<ByteString> keys(long lease, int max) throws IOException {
+    public List<ByteString> keys(long lease, int max) throws IOException {
         List<ByteString> keys = new ArrayList<>();
         table.scan(rows.attached(lease, ByteString.EMPTY), rows.afterAttached(lease), (row, value) -> {
-            keys.add(Rows.keyOfAttached(row));
+            keys.add(RowKeys.keyOfAttached(row));
             return keys.size() < max;
         });
         return keys;
     }
 
+    /** Visits the keys of a lease after a key, in their order, while the visitor returns true. */
+    void forEachKeyAfter(long lease, ByteString last, Predicate<ByteString> visitor) throws IOException {
+        table.scan(
+                RowKeys.after(rows.attached(lease, last)),
+                rows.afterAttached(lease),
+                (row, value) -> visitor.test(RowKeys.keyOfAttached(row)));
+    }
+
     /** Visits all keys of a lease, in their order. */
     void forEachKey(long lease, Consumer<ByteString> visitor) throws IOException {
         table.scan(rows.attached(lease, ByteString.EMPTY), rows.afterAttached(lease), (row, value) -> {
-            visitor.accept(Rows.keyOfAttached(row));
+            visitor.accept(RowKeys.keyOfAttached(row));
             return true;
         });
     }
 
     /** All leases, the one that expires first in front. */
-    List<Long> all() throws IOException {
+    public List<Long> all() throws IOException {
         List<Long> all = new ArrayList<>();
         forEach(all::add);
         return all;
@@ -99,7 +108,9 @@ final class Leases {
     /** Visits leases while the visitor returns true, the one that expires first in front, as etcd lists them. */
     void forEach(LongPredicate visitor) throws IOException {
         table.scan(
-                rows.expiry(0, 0), rows.expiry(Long.MAX_VALUE, 0), (row, value) -> visitor.test(Rows.lastNumber(row)));
+                rows.expiry(0, 0),
+                rows.expiry(Long.MAX_VALUE, 0),
+                (row, value) -> visitor.test(RowKeys.lastNumber(row)));
     }
 
     /** Leases that expire between two times, the earliest first: at most {@code max}. */
@@ -107,8 +118,8 @@ final class Leases {
         List<LeaseExpiry> due = new ArrayList<>();
         table.scan(rows.expiry(fromMs, 0), rows.expiry(nowMs + 1, 0), (row, value) -> {
             due.add(LeaseExpiry.newBuilder()
-                    .setLease(Rows.lastNumber(row))
-                    .setExpiresAtMs(Rows.expiresAtMs(row))
+                    .setLease(RowKeys.lastNumber(row))
+                    .setExpiresAtMs(RowKeys.expiresAtMs(row))
                     .build());
             return due.size() < max;
         });

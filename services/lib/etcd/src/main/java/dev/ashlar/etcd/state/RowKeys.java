@@ -14,8 +14,10 @@ import com.google.protobuf.ByteString;
  * <table>
  * <tr><td>{@code c}</td><td>{@code KeyspaceCounters}</td></tr>
  * <tr><td>{@code u}</td><td>{@code AuthRow}</td></tr>
- * <tr><td>{@code e} revision (8 bytes) change (4 bytes)</td><td>{@code KeyChange}: the only row with the value</td></tr>
- * <tr><td>{@code n} key</td><td>{@code KeyVersion}: the newest version of a key that exists</td></tr>
+ * <tr><td>{@code e} revision (8 bytes) change (4 bytes)</td><td>{@code KeyChange}: a change, with its value</td></tr>
+ * <tr><td>{@code n} key</td><td>{@code KeyVersion}: the newest version of a key that exists, with a copy
+ *     of a small value</td></tr>
+ * <tr><td>{@code m}</td><td>{@code RetentionMarks}</td></tr>
  * <tr><td>{@code o} key revision change</td><td>{@code KeyVersion}: a version that was replaced, or a deletion. A zero
  *     byte in the key is followed by 255, and 0 and 1 end the key, so that these rows sort like the keys</td></tr>
  * <tr><td>{@code l} lease (8 bytes)</td><td>{@code LeaseRow}</td></tr>
@@ -27,18 +29,19 @@ import com.google.protobuf.ByteString;
  *
  * <p>Immutable.
  */
-final class Rows {
+public final class RowKeys {
     /** First byte of the rows of all keyspaces. */
     static final byte KEYSPACES = 'k';
 
     static final byte COUNTERS = 'c';
     static final byte CHANGE = 'e';
-    static final byte NEWEST = 'n';
-    static final byte OLDER = 'o';
+    public static final byte NEWEST = 'n';
+    public static final byte OLDER = 'o';
     static final byte LEASE = 'l';
     static final byte ATTACHED = 'a';
     static final byte EXPIRY = 'x';
     static final byte USERS = 'u';
+    static final byte MARKS = 'm';
 
     /** Number in the row of the list, which no keyspace has. */
     private static final int NO_KEYSPACE = -1;
@@ -50,17 +53,17 @@ final class Rows {
 
     private final int keyspace;
 
-    Rows(int keyspace) {
+    public RowKeys(int keyspace) {
         this.keyspace = keyspace;
     }
 
-    int keyspace() {
+    public int keyspace() {
         return keyspace;
     }
 
     /** The row of the {@code KeyspaceList}. */
     static byte[] list() {
-        return new Rows(NO_KEYSPACE).counters();
+        return new RowKeys(NO_KEYSPACE).counters();
     }
 
     /** First row that a keyspace can have. */
@@ -80,23 +83,27 @@ final class Rows {
                 .put(kind);
     }
 
-    byte[] counters() {
+    public byte[] counters() {
         return row(COUNTERS, 0).array();
     }
 
-    byte[] users() {
+    byte[] marks() {
+        return row(MARKS, 0).array();
+    }
+
+    public byte[] users() {
         return row(USERS, 0).array();
     }
 
-    byte[] change(long revision, int change) {
+    public byte[] change(long revision, int change) {
         return row(CHANGE, PLACE_BYTES).putLong(revision).putInt(change).array();
     }
 
-    byte[] newest(ByteString key) {
+    public byte[] newest(ByteString key) {
         return withKey(row(NEWEST, key.size()), key);
     }
 
-    byte[] lease(long lease) {
+    public byte[] lease(long lease) {
         return row(LEASE, Long.BYTES).putLong(lease).array();
     }
 
@@ -118,7 +125,7 @@ final class Rows {
         return row.array();
     }
 
-    byte[] older(ByteString key, long revision, int change) {
+    public byte[] older(ByteString key, long revision, int change) {
         byte[] escaped = escaped(key);
         return row(OLDER, escaped.length + 2 + PLACE_BYTES)
                 .put(escaped)
@@ -130,13 +137,13 @@ final class Rows {
     }
 
     /** Lowest row of a kind that sorts by keys, from a key on. */
-    byte[] from(byte kind, ByteString key) {
+    public byte[] from(byte kind, ByteString key) {
         byte[] rest = kind == OLDER ? escaped(key) : key.toByteArray();
         return row(kind, rest.length).put(rest).array();
     }
 
     /** First row after all rows of a kind. */
-    byte[] end(byte kind) {
+    public byte[] end(byte kind) {
         return row((byte) (kind + 1), 0).array();
     }
 
@@ -151,16 +158,24 @@ final class Rows {
         return escaped.toByteArray();
     }
 
+    /** Whether a row of the shard is one of {@link #NEWEST}. */
+    public static boolean isNewest(byte[] row) {
+        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == NEWEST;
+    }
+
     /** The keyspace of a row of {@link #NEWEST}; empty for any other row of the shard. */
     static OptionalInt keyspaceOfNewest(byte[] row) {
-        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == NEWEST
-                ? OptionalInt.of(ByteBuffer.wrap(row).getInt(1))
-                : OptionalInt.empty();
+        return isNewest(row) ? OptionalInt.of(ByteBuffer.wrap(row).getInt(1)) : OptionalInt.empty();
     }
 
     /** The key in a row of {@link #NEWEST}. */
-    static ByteString keyOfNewest(byte[] row) {
+    public static ByteString keyOfNewest(byte[] row) {
         return ByteString.copyFrom(row, PREFIX_BYTES, row.length - PREFIX_BYTES);
+    }
+
+    /** As {@link #keyOfNewest}, in an array. */
+    public static byte[] nameOfNewest(byte[] row) {
+        return Arrays.copyOfRange(row, PREFIX_BYTES, row.length);
     }
 
     /** The key in a row of {@link #ATTACHED}. */
@@ -170,7 +185,7 @@ final class Rows {
     }
 
     /** The key in a row of {@link #OLDER}. */
-    static ByteString keyOfOlder(byte[] row) {
+    public static ByteString keyOfOlder(byte[] row) {
         ByteString.Output key = ByteString.newOutput(row.length);
         for (int i = PREFIX_BYTES; i < row.length - PLACE_BYTES - 2; i++) {
             key.write(row[i]);
@@ -190,7 +205,7 @@ final class Rows {
     }
 
     /** The first row after this one. */
-    static byte[] after(byte[] row) {
+    public static byte[] after(byte[] row) {
         return Arrays.copyOf(row, row.length + 1);
     }
 }

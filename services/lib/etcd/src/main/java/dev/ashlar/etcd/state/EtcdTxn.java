@@ -8,9 +8,15 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 
+import com.google.protobuf.ByteString;
+
 import dev.ashlar.etcd.proto.Compare;
+import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.DeleteRangeResponse;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.PutResponse;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.ResponseOp;
@@ -27,21 +33,32 @@ import dev.ashlar.etcd.proto.TxnResponse;
  *       transaction is refused.
  * </ol>
  */
-final class TxnRun {
+public final class EtcdTxn {
+    /** The changes of the revision that a request writes. */
+    public interface Writes {
+        PutResponse put(PutRequest put) throws IOException;
+
+        DeleteRangeResponse deleteRange(DeleteRangeRequest request) throws IOException;
+
+        /** Revision of the keyspace after the changes so far. */
+        long current();
+    }
+
     private final Keyspace keyspace;
     private final Versions versions;
-    private final Revision revision;
+    private final Writes revision;
     /** Whether the compares held, of each transaction in the order in which they are reached. */
     private final Queue<Boolean> branches = new ArrayDeque<>();
 
-    private TxnRun(Keyspace keyspace, Versions versions, Revision revision) {
+    private EtcdTxn(Keyspace keyspace, Versions versions, Writes revision) {
         this.keyspace = keyspace;
         this.versions = versions;
         this.revision = revision;
     }
 
-    static TxnResponse run(Keyspace keyspace, Versions versions, Revision revision, TxnRequest txn) throws IOException {
-        TxnRun run = new TxnRun(keyspace, versions, revision);
+    public static TxnResponse run(Keyspace keyspace, Versions versions, Writes revision, TxnRequest txn)
+            throws IOException {
+        EtcdTxn run = new EtcdTxn(keyspace, versions, revision);
         run.choose(txn);
         return run.execute(txn);
     }
@@ -99,14 +116,14 @@ final class TxnRun {
         KeyRange range = new KeyRange(compare.getKey(), compare.getRangeEnd());
         if (range.isOneKey()) {
             Optional<KeyVersion> version = versions.newest(compare.getKey());
-            return version.isEmpty() ? holdsWithoutKey(compare) : holds(compare, version.get());
+            return version.isEmpty() ? holdsWithoutKey(compare) : holds(compare, compare.getKey(), version.get());
         }
         if (compare.getTarget() != Compare.CompareTarget.VALUE) {
             return holdsForAll(compare, range);
         }
         List<Versions.Found> all = versions.newestIn(range);
         for (Versions.Found found : all) {
-            if (!holds(compare, found.version())) {
+            if (!holds(compare, found.key(), found.version())) {
                 return false;
             }
         }
@@ -117,7 +134,8 @@ final class TxnRun {
     private boolean holdsForAll(Compare compare, KeyRange range) throws IOException {
         Set<Boolean> results = new HashSet<>();
         versions.newestIn(range, found -> {
-            results.add(holds(compare, withoutValue(found.version())));
+            results.add(holds(
+                    compare, Versions.keyValue(found.key(), found.version()).build()));
             return true;
         });
         return results.isEmpty() ? holdsWithoutKey(compare) : !results.contains(false);
@@ -128,19 +146,12 @@ final class TxnRun {
         return compare.getTarget() != Compare.CompareTarget.VALUE && holds(compare, KeyValue.getDefaultInstance());
     }
 
-    private boolean holds(Compare compare, KeyVersion version) throws IOException {
+    private boolean holds(Compare compare, ByteString key, KeyVersion version) throws IOException {
         return holds(
                 compare,
-                compare.getTarget() == Compare.CompareTarget.VALUE ? versions.value(version) : withoutValue(version));
-    }
-
-    private static KeyValue withoutValue(KeyVersion version) {
-        return KeyValue.newBuilder()
-                .setCreateRevision(version.getCreateRevision())
-                .setModRevision(version.getModRevision())
-                .setVersion(version.getVersion())
-                .setLease(version.getLease())
-                .build();
+                compare.getTarget() == Compare.CompareTarget.VALUE
+                        ? versions.value(key, version)
+                        : Versions.keyValue(key, version).build());
     }
 
     private static boolean holds(Compare compare, KeyValue found) {
@@ -164,8 +175,8 @@ final class TxnRun {
 
     /** Whether a transaction can change nothing, whichever branches are taken. */
     static boolean readsOnly(TxnRequest txn) {
-        return txn.getSuccessList().stream().allMatch(TxnRun::readsOnly)
-                && txn.getFailureList().stream().allMatch(TxnRun::readsOnly);
+        return txn.getSuccessList().stream().allMatch(EtcdTxn::readsOnly)
+                && txn.getFailureList().stream().allMatch(EtcdTxn::readsOnly);
     }
 
     private static boolean readsOnly(RequestOp step) {
@@ -173,9 +184,9 @@ final class TxnRun {
     }
 
     /** Whether a transaction can put a key. */
-    static boolean puts(TxnRequest txn) {
-        return txn.getSuccessList().stream().anyMatch(TxnRun::puts)
-                || txn.getFailureList().stream().anyMatch(TxnRun::puts);
+    public static boolean puts(TxnRequest txn) {
+        return txn.getSuccessList().stream().anyMatch(EtcdTxn::puts)
+                || txn.getFailureList().stream().anyMatch(EtcdTxn::puts);
     }
 
     private static boolean puts(RequestOp step) {

@@ -1,0 +1,139 @@
+package dev.ashlar.store.kv;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The commands of {@code /v1/kv} that change keys, in any data format.
+ *
+ * <ol>
+ *   <li>A precondition is checked before anything is changed.
+ *   <li>A mutation takes the next revision. A command that changes nothing takes none.
+ * </ol>
+ *
+ * <p>Engine thread only.
+ */
+final class KeyCommands implements TxnRun.Writes {
+    private final KeyStore store;
+    private final ChangeLog log;
+
+    KeyCommands(KeyStore store, ChangeLog log) {
+        this.store = store;
+        this.log = log;
+    }
+
+    /** Returns why a command may not run now: it changes keys, and the store takes no such changes. */
+    Optional<KvResult> refusal(KvCommand command) {
+        return switch (command) {
+            case KvCommand.Put put -> store.refusal(bytes(put));
+            case KvCommand.Txn txn ->
+                txn.readsOnly()
+                        ? Optional.empty()
+                        : store.refusal(Math.max(putBytes(txn.then()), putBytes(txn.otherwise())));
+            case KvCommand.Delete _, KvCommand.Expire _, KvCommand.DeleteRange _, KvCommand.DeleteKeys _ ->
+                store.refusal(0);
+            default -> Optional.empty();
+        };
+    }
+
+    private static long putBytes(List<TxnOp> steps) {
+        long bytes = 0;
+        for (TxnOp step : steps) {
+            bytes += step instanceof TxnOp.Put(KvCommand.Put put) ? bytes(put) : 0;
+        }
+        return bytes;
+    }
+
+    private static long bytes(KvCommand.Put put) {
+        return (long) put.key().length() + put.value().length;
+    }
+
+    KvResult put(KvCommand.Put put) throws IOException {
+        byte[] name = Keys.bytes(put.key());
+        ItemMeta before = meta(name);
+        if (!Precondition.holds(put.precondition(), before.revision())) {
+            return new KvResult.PreconditionFailed(before.revision(), before.exists());
+        }
+        return write(put, name, before);
+    }
+
+    @Override
+    public KvResult.Written write(KvCommand.Put put) throws IOException {
+        byte[] name = Keys.bytes(put.key());
+        return write(put, name, meta(name));
+    }
+
+    private KvResult.Written write(KvCommand.Put put, byte[] name, ItemMeta before) throws IOException {
+        long expiresAtMs = put.ttlMs() == 0 ? 0 : log.timeMs() + put.ttlMs();
+        return new KvResult.Written(store.put(name, put.value(), put.contentType(), expiresAtMs), !before.exists());
+    }
+
+    KvResult delete(KvCommand.Delete delete) throws IOException {
+        byte[] name = Keys.bytes(delete.key());
+        ItemMeta before = meta(name);
+        if (!Precondition.holds(delete.precondition(), before.revision())) {
+            return new KvResult.PreconditionFailed(before.revision(), before.exists());
+        }
+        return before.exists() ? remove(name) : new KvResult.NotFound();
+    }
+
+    @Override
+    public long delete(String key) throws IOException {
+        byte[] name = Keys.bytes(key);
+        return meta(name).exists() ? remove(name).revision() : 0;
+    }
+
+    KvResult expire(KvCommand.Expire expire) throws IOException {
+        byte[] name = Keys.bytes(expire.key());
+        ItemMeta before = meta(name);
+        if (!before.exists()) {
+            return new KvResult.NotFound();
+        }
+        boolean due = before.expiresAtMs() != 0 && before.expiresAtMs() <= log.timeMs();
+        if (before.revision() != expire.revision() || !due) {
+            return new KvResult.PreconditionFailed(before.revision(), true);
+        }
+        return remove(name);
+    }
+
+    /**
+     * Finds and deletes keys in one step, for requests with an idempotency key and for leaders of earlier versions. The
+     * search passes over any number of tombstones. So leaders leave out the ends of the range without keys
+     * ({@link NarrowRange}), and for requests without an idempotency key they propose a {@link RangeEntry}.
+     */
+    KvResult deleteRange(KvCommand.DeleteRange range) throws IOException {
+        long boundary = range.boundary() == 0 ? log.revision() : range.boundary();
+        RangeMatches found = RangeMatches.find(store.keys(), range);
+        for (KvCommand.DeleteKeys.Key match : found.matches()) {
+            store.delete(match.name());
+        }
+        return new KvResult.RangeDeleted(found.matches().size(), boundary, found.lastKey());
+    }
+
+    KvResult deleteKeys(KvCommand.DeleteKeys command) throws IOException {
+        long deleted = 0;
+        for (KvCommand.DeleteKeys.Key key : command.keys()) {
+            ItemMeta before = meta(key.name());
+            if (before.exists() && before.revision() == key.revision()) {
+                store.delete(key.name());
+                deleted++;
+            }
+        }
+        return new KvResult.RangeDeleted(deleted, 0, "");
+    }
+
+    private KvResult.Deleted remove(byte[] name) throws IOException {
+        store.delete(name);
+        return new KvResult.Deleted(store.revision());
+    }
+
+    private ItemMeta meta(byte[] name) throws IOException {
+        return store.keys().get(name).map(StoredKey::meta).orElse(ItemMeta.ABSENT);
+    }
+
+    @Override
+    public long revision() {
+        return store.revision();
+    }
+}

@@ -1,0 +1,35 @@
+package dev.ashlar.store.kv;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.state.Applied;
+
+/** Writer of the keys of a shard in the rows of one data format, for commands of both APIs. Engine thread only. */
+public interface KeyStore {
+    /** The keys as the commands so far have left them. */
+    KeySource keys();
+
+    /**
+     * Returns why a command of {@code /v1/kv} may not change keys now.
+     *
+     * @param putBytes size of what it may put; 0 for a deletion
+     */
+    Optional<KvResult> refusal(long putBytes);
+
+    /** Writes a key, and returns its revision. */
+    long put(byte[] name, byte[] value, String contentType, long expiresAtMs) throws IOException;
+
+    /** Deletes a key that exists. */
+    void delete(byte[] name) throws IOException;
+
+    /** Revision of the shard after the changes so far. */
+    long revision();
+
+    /** Must be called after each command of {@code /v1/kv}. Its changes are one revision of etcd's API. */
+    void endCommand() throws IOException;
+
+    /** Applies a command of etcd's API, or throws an {@link dev.ashlar.etcd.state.EtcdException}. */
+    Applied apply(KeyspaceCommand command) throws IOException;
+}

@@ -1,0 +1,47 @@
+package dev.ashlar.store.kv;
+
+import java.util.Optional;
+
+import dev.ashlar.common.cluster.ShardFormat;
+import dev.ashlar.etcd.proto.KeyTableRow;
+
+/**
+ * What readers can see of a shard's key table without a read.
+ *
+ * @param row empty while the shard has an older data format
+ * @param nextCleaningMs the shard's time from which a cleaning has something to do; {@link Long#MAX_VALUE} for never
+ */
+public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
+    /** The data format that has key tables. */
+    public static final int FORMAT = 4;
+
+    static final KeyTableStatus NONE = new KeyTableStatus(Optional.empty(), Long.MAX_VALUE);
+
+    public boolean exists() {
+        return row.isPresent();
+    }
+
+    /**
+     * The status for operators.
+     *
+     * @param finalized data format of the cluster
+     * @param obstacle why the migration has not begun; empty when nothing is known
+     */
+    public ShardFormat format(int finalized, String obstacle) {
+        if (isComplete()) {
+            return new ShardFormat(FORMAT, "");
+        }
+        if (row.isPresent()) {
+            return new ShardFormat(
+                    FORMAT - 1, row.get().getKeysMoved() + " of " + row.get().getKeysTotal() + " keys moved");
+        }
+        return finalized < FORMAT
+                ? new ShardFormat(finalized, "")
+                : new ShardFormat(FORMAT - 1, obstacle.isEmpty() ? "about to begin" : "waits: " + obstacle);
+    }
+
+    /** Whether all keys are in the table. */
+    public boolean isComplete() {
+        return row.isPresent() && !row.get().getMigrating();
+    }
+}

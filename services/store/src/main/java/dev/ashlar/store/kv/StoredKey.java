@@ -1,0 +1,35 @@
+package dev.ashlar.store.kv;
+
+import java.io.IOException;
+
+/**
+ * A key as it is stored. Its value may be in another row, and is read on demand.
+ *
+ * @param name any bytes: etcd's API writes keys that {@code /v1/kv} cannot name
+ * @param lease lease of etcd's API; 0 for none
+ * @param valueBytes length of the value; {@link #UNKNOWN} when only reading it can tell
+ * @param storedBytes what the key counts for the size of a page or of a range deletion, apart from its name
+ */
+@SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.
+public record StoredKey(
+        byte[] name, ItemMeta meta, String contentType, long lease, int valueBytes, int storedBytes, Value value) {
+    static final int UNKNOWN = -1;
+
+    private static final byte[] NOTHING = {};
+
+    /** Reader of a value. Not during a scan. */
+    @FunctionalInterface
+    public interface Value {
+        byte[] read() throws IOException;
+    }
+
+    /** The same key with an empty value, which holds no memory. */
+    StoredKey withoutValue() {
+        return new StoredKey(name, meta, contentType, lease, valueBytes, storedBytes, () -> NOTHING);
+    }
+
+    /** Reads the value, and returns the item. */
+    Item item(String key, long expiresAtMs) throws IOException {
+        return new Item(key, value.read(), contentType, meta.revision(), meta.createRevision(), expiresAtMs);
+    }
+}

@@ -1,0 +1,166 @@
+package dev.ashlar.store.kv;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.KeyTableRow;
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.MvccKeyspace;
+import dev.ashlar.etcd.state.Sequencer;
+
+/**
+ * The keys of a shard in data format 4: one MVCC table, which commands of both APIs change. Each change of a key gets two
+ * numbers, the revision of its command from the keyspace and a revision of its own from the {@link ChangeLog}. Engine thread
+ * only.
+ */
+public final class TableStore implements KeyStore, Sequencer {
+    private static final byte[] NOTHING = {};
+
+    private final Keyspaces keyspaces;
+    private final MvccKeyspace table;
+    private final int number;
+    private final ChangeLog log;
+    private final TableSource keys;
+
+    TableStore(Keyspaces keyspaces, KeyTableRow keyTable, ChangeLog log) throws IOException {
+        this.keyspaces = keyspaces;
+        this.number = keyTable.getKeyspace();
+        this.table = keyspaces.keyTable(number);
+        this.log = log;
+        this.keys = new TableSource(table.rows(), keyTable);
+    }
+
+    /** The keyspace that is the table. */
+    public MvccKeyspace table() {
+        return table;
+    }
+
+    @Override
+    public KeySource keys() {
+        return keys;
+    }
+
+    @Override
+    public Optional<KvResult> refusal(long putBytes) {
+        if (table.isRevoking()) {
+            return Optional.of(new KvResult.Rejected(
+                    ErrorCode.TOO_MANY_REQUESTS,
+                    "the keys of a large lease of etcd's API are being deleted. Nothing was changed; retry"));
+        }
+        return putBytes == 0 || table.isBeingRestored() || table.hasRoomFor(putBytes)
+                ? Optional.empty()
+                : Optional.of(new KvResult.Rejected(
+                        ErrorCode.KEYSPACE_FULL,
+                        "the keyspace default has reached its quota, nothing was changed. Raise the quota, or delete"
+                                + " keys and run `etcdctl compact`"));
+    }
+
+    @Override
+    public long put(byte[] name, byte[] value, String contentType, long expiresAtMs) throws IOException {
+        table.revisionOfKv().put(wrap(name), wrap(value), attributes(contentType, expiresAtMs));
+        return revision();
+    }
+
+    /** As {@link #put}, over a key of an older data format. Its value is never read. */
+    public long replace(StoredKey old, byte[] value, String contentType, long expiresAtMs) throws IOException {
+        KeyVersion.Builder attributes = attributes(contentType, expiresAtMs)
+                .setCreateSequence(old.meta().createRevision());
+        table.revisionOfKv().put(wrap(old.name()), wrap(value), attributes);
+        return revision();
+    }
+
+    /** Takes over a key of an older data format with its revisions. That is no change for {@code /v1/kv}. */
+    public void adopt(StoredKey key) throws IOException {
+        table.revisionOfKv()
+                .adopt(
+                        wrap(key.name()),
+                        wrap(key.value().read()),
+                        attributes(key.contentType(), key.meta().expiresAtMs())
+                                .setSequence(key.meta().revision())
+                                .setCreateSequence(key.meta().createRevision()));
+    }
+
+    private static KeyVersion.Builder attributes(String contentType, long expiresAtMs) {
+        return KeyVersion.newBuilder()
+                .setContentType(contentType.equals(ContentTypes.DEFAULT) ? "" : contentType)
+                .setExpiresAtMs(expiresAtMs);
+    }
+
+    private static ByteString wrap(byte[] bytes) {
+        return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    @Override
+    public void delete(byte[] name) throws IOException {
+        table.revisionOfKv().delete(wrap(name));
+    }
+
+    @Override
+    public long revision() {
+        return table.revisionOfKv().sequence();
+    }
+
+    @Override
+    public void endCommand() throws IOException {
+        table.endCommandOfKv(log.timeMs());
+    }
+
+    @Override
+    public Applied apply(KeyspaceCommand command) throws IOException {
+        return keyspaces.apply(command, log.timeMs());
+    }
+
+    // ---- The numbers and the history of /v1/kv
+
+    @Override
+    public long last() {
+        return log.revision();
+    }
+
+    @Override
+    public boolean canName(ByteString key) {
+        return key.size() <= Limits.KEY_BYTES_MAX && key.isValidUtf8();
+    }
+
+    @Override
+    public long firstInHistory() {
+        return log.firstInHistory();
+    }
+
+    @Override
+    public void changed(Change change) {
+        byte[] name = change.key().toByteArray();
+        ItemMeta before = change.before().map(keys::meta).orElse(ItemMeta.ABSENT);
+        KeyVersion version = change.after();
+        if (version.getDeleted()) {
+            log.delete(name, before);
+            return;
+        }
+        ItemMeta after = keys.meta(version);
+        String contentType = TableSource.contentType(version);
+        if (table.isBeingRestored()) {
+            // A restore keeps no older versions that the event could refer to.
+            log.put(
+                    name,
+                    before,
+                    after,
+                    Rows.item(after, contentType, change.value().toByteArray()));
+        } else {
+            byte[] header = Rows.item(after, contentType, NOTHING);
+            log.put(
+                    name,
+                    before,
+                    after,
+                    new ValueReference(
+                            header, number, version.getModRevision(), version.getChange(), version.getValueBytes()));
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package dev.ashlar.store.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.quarkus.runtime.StartupEvent;
+import org.jboss.logging.Logger;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.disk.FreeSpace;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.keyspace.VisibleKeyspaces;
+import dev.ashlar.store.kv.KeyTableStatus;
+import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.replica.ExpiryLoop;
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
+import dev.ashlar.store.replica.RoundResults;
+
+/**
+ * Driver of the migration to data format 4, in the shards that this store leads. It begins once the cluster is finalized, and
+ * proposes one bounded step at a time. The progress is a row of the shard, so the next leader continues where this one stopped.
+ * A new shard has no keys, and needs one step.
+ */
+@Singleton
+class MigrationLoop {
+    private static final Logger LOG = Logger.getLogger(MigrationLoop.class);
+    private static final long INTERVAL_MS = 100;
+
+    private final Replicas replicas;
+    private final ClusterMap map;
+    private final Path dataDir;
+    private final long freeBytesMin;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("migration").factory());
+
+    @Inject
+    MigrationLoop(Replicas replicas, ClusterMap map, StoreConfig config) {
+        this.replicas = replicas;
+        this.map = map;
+        this.dataDir = Path.of(config.dataDir());
+        this.freeBytesMin = config.minFreeBytes();
+    }
+
+    void start(@Observes StartupEvent started) {
+        var unused = timer.scheduleWithFixedDelay(this::run, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    @PreDestroy
+    void stop() {
+        timer.shutdownNow();
+    }
+
+    /** One shard after the other, so that only one of them needs free space at a time. */
+    private void run() {
+        for (Replica replica : replicas.all()) {
+            try {
+                boolean goesOn = true;
+                while (goesOn && isDue(replica)) {
+                    goesOn = step(replica);
+                }
+            } catch (IOException | RuntimeException failed) {
+                hold(replica, String.valueOf(failed.getMessage()));
+            }
+        }
+    }
+
+    private boolean isDue(Replica replica) {
+        return replicas.format() >= KeyTableStatus.FORMAT
+                && map.shards() > 0
+                && !replica.kv().keyTable().isComplete()
+                && ExpiryLoop.knowsItsTime(replica);
+    }
+
+    /** Proposes a step, and waits for it. Returns whether it was applied. */
+    private boolean step(Replica replica) throws IOException {
+        Migration.Builder step = Migration.newBuilder().setShared(map.shards() == 1);
+        if (!replica.kv().keyTable().exists()) {
+            Optional<String> obstacle = obstacle(replica, step.getShared());
+            if (obstacle.isPresent()) {
+                hold(replica, obstacle.get());
+                return false;
+            }
+            try (KvView view = replica.kv().view()) {
+                step.setKeys(view.countKeys());
+            }
+            if (step.getKeys() > 0) {
+                LOG.infof("shard %d: migrating %d keys to data format 4", replica.shard(), step.getKeys());
+            }
+        }
+        replicas.holdMigration(replica.shard(), "");
+        RoundResults result = new RoundResults(1);
+        KeyspaceCommand command = KeyspaceCommand.newBuilder()
+                .setMigration(step)
+                .setStampMs(replica.nowMs())
+                .build();
+        replica.group().submit(new KeyspaceSubmission(command, result));
+        boolean isApplied = result.allApplied(Limits.WRITE_TIMEOUT_MS);
+        if (replica.kv().keyTable().isComplete()) {
+            LOG.infof("shard %d has data format 4", replica.shard());
+        }
+        return isApplied;
+    }
+
+    /** Why a migration, which cannot be undone, does not begin now. */
+    private Optional<String> obstacle(Replica replica, boolean isShared) throws IOException {
+        Optional<VisibleKeyspaces.Seen> shared =
+                replica.kv().keyspaces().get(Keyspaces.DEFAULT).filter(keyspace -> isShared);
+        if (shared.filter(VisibleKeyspaces.Seen::isBeingRestored).isPresent()) {
+            return Optional.of("a backup is being restored; if that was interrupted, run `ashlar restore --resume`");
+        }
+        // The old rows are freed only by later compactions. The values of a mirror stay where they are.
+        long copiedBytes = shared.filter(VisibleKeyspaces.Seen::isJoined).isPresent()
+                ? 0
+                : 2 * replica.kv().fileBytes();
+        return copiedBytes == 0 || FreeSpace.of(dataDir) >= copiedBytes + freeBytesMin
+                ? Optional.empty()
+                : Optional.of("it needs twice the size of the shard as free disk space. Nothing was changed; grow the"
+                        + " volumes of all stores");
+    }
+
+    private void hold(Replica replica, String reason) {
+        if (replicas.holdMigration(replica.shard(), reason)) {
+            LOG.warnf("shard %d: the migration to data format 4 waits: %s", (Integer) replica.shard(), reason);
+        }
+    }
+}
