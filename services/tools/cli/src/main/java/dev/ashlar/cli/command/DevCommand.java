@@ -10,6 +10,7 @@ import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.dev.DataDirectory;
+import dev.ashlar.cli.dev.DefaultEtcd;
 import dev.ashlar.cli.dev.DevCluster;
 import dev.ashlar.cli.dev.DevLayout;
 import dev.ashlar.cli.dev.DevOptions;
@@ -49,14 +50,15 @@ public final class DevCommand implements Command {
                         "N",
                         "Moves all ports: stores 8080, 8090, 9000 + i, coordinators 8180, 8190, 9100 + i.")
                 .otherwise("0")
-                .flag("--etcd", "The stores serve etcd's API too, on ports 2379 + i.")
+                .flag(
+                        "--etcd",
+                        "Insist on etcd's API, on ports 2379 + i. Without it, a taken port or older data leaves the API off.")
                 .flag("--fresh", "Delete the data of earlier runs first.")
                 .flag("--native", "In a checkout: run native executables (services/*/target/*-runner) instead of jars.")
                 .examples(
                         "  ashlar dev",
                         "  ashlar dev --shards 6 --data .six            another cluster's data",
                         "  ashlar dev --port-offset 1000 --data .two    a second cluster next to the first",
-                        "  ashlar dev --etcd                            for programs that need etcd",
                         "  ashlar dev --fresh                           forget the data of earlier runs",
                         "",
                         "ASHLAR_DEV_JAVA_OPTS is added to the JVM options of all processes, e.g. '-Xmx512m'.");
@@ -79,7 +81,9 @@ public final class DevCommand implements Command {
             if (!fresh && !given.has("--shards")) {
                 shards = directory.layout().map(DevLayout::shards).orElse(shards);
             }
-            DevOptions options = options();
+            DevOptions options = etcd
+                    ? options()
+                    : DefaultEtcd.add(options(), fresh, root.terminal().out());
             new DevCluster(options, directory, root.terminal().out()).run(programs, fresh);
             return ExitCode.OK.number();
         } catch (IOException e) {

@@ -1,0 +1,53 @@
+package dev.ashlar.cli.dev;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Whether {@code ashlar dev} serves etcd's API when nobody has asked for it. */
+public final class DefaultEtcd {
+    /** With older data, the API would store each value again, or refuse every request. */
+    private static final int FIRST_FORMAT = 4;
+
+    private static final Pattern FORMAT = Pattern.compile("^format=(\\d{1,9})$", Pattern.MULTILINE);
+
+    private DefaultEtcd() {}
+
+    /** Returns the options with etcd's API if the data and the ports allow it. Otherwise it says why not. */
+    public static DevOptions add(DevOptions options, boolean fresh, PrintStream out) throws IOException {
+        if (options.ports().etcd(0) < PortPlan.LOWEST_PORT) {
+            return options;
+        }
+        if (!fresh && hasOlderData(options.data())) {
+            out.println("Note: etcd's API is off, since the data has an older format. Run `ashlar finalize`, and start"
+                    + " again.");
+            return options;
+        }
+        DevOptions with = new DevOptions(
+                options.stores(), options.coordinators(), options.shards(), options.data(), options.ports(), true);
+        List<Integer> taken = new ArrayList<>(PortCheck.taken(with));
+        taken.removeAll(PortCheck.taken(options));
+        if (taken.isEmpty()) {
+            return with;
+        }
+        out.println("Note: etcd's API is off, since port " + taken.getFirst()
+                + " is taken. Stop what has it, or use --port-offset N.");
+        return options;
+    }
+
+    /** Asks the disk of the first coordinator, whose file has the format at which the cluster is finalized. */
+    private static boolean hasOlderData(Path data) throws IOException {
+        Path disk = data.resolve("coordinator-0/disk");
+        if (!Files.exists(disk)) {
+            return false;
+        }
+        Matcher format = FORMAT.matcher(Files.readString(disk, StandardCharsets.ISO_8859_1));
+        return !format.find() || Integer.parseInt(format.group(1)) < FIRST_FORMAT;
+    }
+}
