@@ -766,7 +766,7 @@ components:
           type: array
           items: {$ref: '#/components/schemas/Item'}
         cursor: {type: [string, 'null'], description: For the next page; null on the last}
-        omitted: {type: boolean, description: "True when the page passed over keys of etcd's API whose names are not UTF-8 or too long; otherwise absent"}
+        omitted: {type: boolean, description: "True when the page passed over keys of etcd's API that /v1/kv could not have written; otherwise absent"}
     Item:
       type: object
       required: [key, revision, content_type]
@@ -776,6 +776,7 @@ components:
         revision: {type: integer, format: int64}
         content_type: {type: string}
         expires_in_ms: {type: integer, format: int64, description: What is left of its time to live; not there when it has none}
+        lease_expires_in_ms: {type: integer, format: int64, description: "What is left of its lease of etcd's API; not there when it has none"}
     RangeDeleted:
       type: object
       required: [deleted, atomic]

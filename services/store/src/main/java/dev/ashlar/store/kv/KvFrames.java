@@ -16,10 +16,13 @@ public final class KvFrames {
     /** Size of an item in a page besides its texts and its value: lengths and numbers, in bytes. */
     private static final int ITEM_BYTES = 40;
 
-    /** Flags of a page. Only a shard of data format 4 sets the second one, so no store of release 0.1.0 meets it. */
+    /** Flags of a page. Only a shard of data format 4 sets more than the first, so no store of release 0.1.0 meets them. */
     private static final int MORE = 1;
 
     private static final int OMITS = 2;
+
+    /** Each item ends with whether it has a lease. */
+    private static final int LEASES = 4;
 
     /** Command that another store has sent. */
     public record Sent(KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence) {}
@@ -58,7 +61,8 @@ public final class KvFrames {
             bytes += ITEM_BYTES + 3 * item.key().length() + item.contentType().length() + item.value().length;
         }
         ByteWriter out = new ByteWriter(bytes);
-        out.one((page.more() ? MORE : 0) | (page.omits() ? OMITS : 0));
+        boolean hasLeases = page.items().stream().anyMatch(Item::isLeased);
+        out.one((page.more() ? MORE : 0) | (page.omits() ? OMITS : 0) | (hasLeases ? LEASES : 0));
         out.varint(page.items().size());
         for (Item item : page.items()) {
             out.text(item.key());
@@ -67,6 +71,9 @@ public final class KvFrames {
             out.varint(item.createRevision());
             out.varint(item.expiresAtMs());
             out.block(item.value());
+            if (hasLeases) {
+                out.one(item.isLeased() ? 1 : 0);
+            }
         }
         return out.toBytes();
     }
@@ -84,8 +91,9 @@ public final class KvFrames {
             long revision = in.varint();
             long createRevision = in.varint();
             long expiresAtMs = in.varint();
-            items.add(new Item(
-                    key, in.block(Limits.STORED_VALUE_BYTES_MAX), contentType, revision, createRevision, expiresAtMs));
+            byte[] value = in.block(Limits.VALUE_BYTES_MAX);
+            boolean isLeased = (flags & LEASES) != 0 && in.one() == 1;
+            items.add(new Item(key, value, contentType, revision, createRevision, expiresAtMs, isLeased));
         }
         return in.finished() && !(more && items.isEmpty())
                 ? Optional.of(new ScanPage(items, more, (flags & OMITS) != 0))

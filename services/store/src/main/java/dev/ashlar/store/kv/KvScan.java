@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Scan of the items of one page. It passes over keys that {@code /v1/kv} cannot name. */
+/** Scan of the items of one page. It passes over keys that {@code /v1/kv} could not have written. */
 final class KvScan {
     /** Check that throws when the state is about to be closed or replaced, which waits for scans to end. */
     interface Closing {
@@ -54,7 +54,7 @@ final class KvScan {
     private boolean take(StoredKey key) throws IOException {
         closing.check();
         String name = Keys.nameOf(key.name());
-        if (name.isEmpty()) {
+        if (name.isEmpty() || !key.fitsList()) {
             omits = true;
             return true;
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param items in the order of the scan
  * @param more whether the page ended at its limit of items or bytes, so that further keys may follow its last one; such
  *     a page has at least one item
- * @param omits whether the scan has passed over keys of etcd's API that {@code /v1/kv} cannot name
+ * @param omits whether the scan has passed over keys of etcd's API that {@code /v1/kv} could not have written
  */
 public record ScanPage(List<Item> items, boolean more, boolean omits) {
     /** Page without items, when no shard has any. */

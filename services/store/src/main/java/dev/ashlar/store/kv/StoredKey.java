@@ -2,6 +2,8 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 
+import dev.ashlar.common.Limits;
+
 /**
  * A key as it is stored. Its value may be in another row, and is read on demand.
  *
@@ -23,6 +25,11 @@ public record StoredKey(
         byte[] read() throws IOException;
     }
 
+    /** Whether {@code /v1/kv} could have written the value. Lists have no larger ones. */
+    boolean fitsList() {
+        return (valueBytes == UNKNOWN ? storedBytes : valueBytes) <= Limits.VALUE_BYTES_MAX;
+    }
+
     /** The same key with an empty value, which holds no memory. */
     StoredKey withoutValue() {
         return new StoredKey(name, meta, contentType, lease, valueBytes, storedBytes, () -> NOTHING);
@@ -30,6 +37,13 @@ public record StoredKey(
 
     /** Reads the value, and returns the item. */
     Item item(String key, long expiresAtMs) throws IOException {
-        return new Item(key, value.read(), contentType, meta.revision(), meta.createRevision(), expiresAtMs);
+        return new Item(
+                key,
+                value.read(),
+                contentType,
+                meta.revision(),
+                meta.createRevision(),
+                expiresAtMs,
+                lease != 0 && expiresAtMs != 0);
     }
 }

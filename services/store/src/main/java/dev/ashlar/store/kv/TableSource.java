@@ -96,7 +96,9 @@ final class TableSource implements KeySource {
                 meta(version),
                 contentType(version),
                 version.getLease(),
-                version.getCreateSequence() == 0 ? StoredKey.UNKNOWN : version.getValueBytes(),
+                version.getCreateSequence() == 0 && version.getValueBytes() == 0
+                        ? StoredKey.UNKNOWN
+                        : version.getValueBytes(),
                 version.getBytes(),
                 () -> value(version).toByteArray());
     }

@@ -84,7 +84,7 @@ class KeyTableTest {
     }
 
     @Test
-    void aValueAboveTheLimitOfAPutExistsForConditionsReadsAndWatches() throws IOException {
+    void aValueAboveTheLimitOfAPutExistsForConditionsReadsAndWatchesButIsInNoList() throws IOException {
         int bytes = Limits.STORED_VALUE_BYTES_MAX - 100;
         kv.one(KvFixture.put("grows", "small"));
         kv.etcd(command().setPut(put("grows", bytes)));
@@ -92,12 +92,25 @@ class KeyTableTest {
         assertThat(kv.one(KvFixture.put("grows", "new", Precondition.ABSENT, 0)))
                 .isEqualTo(new KvResult.PreconditionFailed(2, true));
         ScanPage page = kv.shard.scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20);
-        assertThat(KvFrames.readPage(KvFrames.page(page)).orElseThrow().items())
-                .singleElement()
-                .satisfies(item -> assertThat(item.value()).hasSize(bytes));
+        assertThat(KvFrames.readPage(KvFrames.page(page))).contains(new ScanPage(List.of(), false, true));
+        assertThat(kv.shard.get("grows").orElseThrow().value()).hasSize(bytes);
         assertThat(kv.shard.history(1, 1 << 20).after(1)).singleElement().satisfies(event -> assertThat(
                         event.item().orElseThrow().value())
                 .hasSize(bytes));
+    }
+
+    @Test
+    void aListTellsALeaseFromATtl() throws IOException {
+        kv.etcd(command()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(9)));
+        kv.etcd(command().setPut(put("leased", 1).setLease(LEASE)));
+        kv.one(KvFixture.put("ttl", "1", Precondition.NONE, 5_000));
+
+        ScanPage page = kv.shard.scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20);
+
+        assertThat(KvFrames.readPage(KvFrames.page(page)).orElseThrow().items())
+                .extracting(item -> item.isLeased() + " " + (item.expiresAtMs() - kv.nowMs))
+                .containsExactly("true 9000", "false 5000");
     }
 
     @Test

@@ -158,6 +158,19 @@ class ImportTest {
     }
 
     @Test
+    void anExportGivesALeasedKeyATtlAndWarnsOfKeysThatItLeavesOut() {
+        store.answers(
+                200,
+                "{\"items\":[{\"key\":\"a\",\"value\":\"MQ==\",\"content_type\":\"x/y\",\"lease_expires_in_ms\":9000}],"
+                        + "\"cursor\":null,\"omitted\":true}");
+
+        Ran exported = Ran.ashlar("export", "-e", store.url());
+
+        assertThat(exported.out()).contains("\"ttl\":\"9000ms\"");
+        assertThat(exported.err()).contains("were left out", "exported 1 key");
+    }
+
+    @Test
     void anExportThatFailsMidwayCannotBeImported() {
         try (FakeStore source = new FakeStore()
                 .answers(200, "{\"items\":[{\"key\":\"a\",\"value\":\"MQ==\"}],\"cursor\":\"next\"}")

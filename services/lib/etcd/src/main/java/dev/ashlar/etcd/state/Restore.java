@@ -101,6 +101,7 @@ final class Restore {
                 .setCreateRevision(kv.getCreateRevision())
                 .setVersion(kv.getVersion())
                 .setLease(kv.getLease())
+                .setValueBytes(kv.getValue().size())
                 .setBytes(change.length);
         before.ifPresent(old -> table.delete(rows.change(old.getModRevision(), old.getChange())));
         table.put(rows.newest(kv.getKey()), Revision.newestRow(version, kv.getValue()));

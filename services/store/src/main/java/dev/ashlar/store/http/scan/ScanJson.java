@@ -50,7 +50,8 @@ final class ScanJson {
         out.append(",\"revision\":").append(item.revision()).append(",\"content_type\":");
         JsonText.quote(out, item.contentType());
         if (item.expiresAtMs() != 0) {
-            out.append(",\"expires_in_ms\":").append(Math.max(0, item.expiresAtMs() - nowMs));
+            out.append(item.isLeased() ? ",\"lease_expires_in_ms\":" : ",\"expires_in_ms\":")
+                    .append(Math.max(0, item.expiresAtMs() - nowMs));
         }
         out.append('}');
     }

@@ -131,7 +131,7 @@ public class ScanRoute {
 
     /** Reserves the memory of the largest page that a scan can have. */
     private static Future<Reservation> reservePage(HttpServerRequest request, ScanRequest scan, long pageBytesMax) {
-        long itemBytes = 2L * Limits.KEY_BYTES_MAX + (scan.keysOnly() ? 0 : Limits.STORED_VALUE_BYTES_MAX);
+        long itemBytes = 2L * Limits.KEY_BYTES_MAX + (scan.keysOnly() ? 0 : Limits.VALUE_BYTES_MAX);
         return MemoryWait.reserve(
                 ConnectionMemory.of(request).account(),
                 Resource.RESPONSE_BYTES,
@@ -168,7 +168,7 @@ public class ScanRoute {
         HttpServerRequest request = routing.request();
         int shard = shard(routing.pathParam("shard"));
         ScanRequest scan = ScanParameters.parse(request.query());
-        long pageBytesMax = Math.max(ShardsMerge.shareBytes(map.shards()), Limits.STORED_VALUE_BYTES_MAX);
+        long pageBytesMax = Math.max(ShardsMerge.shareBytes(map.shards()), Limits.VALUE_BYTES_MAX);
         reservePage(request, scan, pageBytesMax)
                 .onSuccess(memory -> {
                     ConnectionMemory.of(request).holdUntilEnd(memory);

@@ -159,7 +159,8 @@ public class ShardPages {
                                         item.contentType(),
                                         item.revision(),
                                         item.createRevision(),
-                                        shardTimeMs.isPresent() ? item.expiresAtMs() + aheadMs : 0))
+                                        shardTimeMs.isPresent() ? item.expiresAtMs() + aheadMs : 0,
+                                        item.isLeased()))
                         .toList(),
                 page.more(),
                 page.omits());

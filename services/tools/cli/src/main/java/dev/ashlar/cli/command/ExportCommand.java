@@ -49,14 +49,14 @@ public final class ExportCommand implements Command {
         }
         out.flush();
         if (pages.hasOmitted()) {
-            warn(root, "keys whose names are not UTF-8, or have more than " + Limits.KEY_BYTES_MAX + " bytes");
+            root.terminal()
+                    .err()
+                    .println(
+                            "warning: keys of etcd's API were left out: their names are not UTF-8 or too long, or their"
+                                    + " values have more than 1 MiB. `ashlar backup` saves them");
         }
         root.terminal().err().println("exported " + count + (count == 1 ? " key" : " keys"));
         return ExitCode.OK.number();
-    }
-
-    private static void warn(Session root, String what) {
-        root.terminal().err().println("left out: " + what + ". An import could not write that; use `ashlar backup`");
     }
 
     private long export(KeyPages pages, Session root) throws InterruptedException {
@@ -65,15 +65,9 @@ public final class ExportCommand implements Command {
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
             for (JsonValue item : items) {
                 String base64 = item.path("value").asText();
-                byte[] value = Base64.getDecoder().decode(base64);
-                if (value.length > Limits.VALUE_BYTES_MAX) {
-                    warn(
-                            root,
-                            ValuePreview.printable(item.path("key").asText()) + ", whose value has more than "
-                                    + Limits.VALUE_BYTES_MAX + " bytes");
-                    continue;
-                }
-                String text = ValuePreview.text(value);
+
+                String end = item.has("lease_expires_in_ms") ? "lease_expires_in_ms" : "expires_in_ms";
+                String text = ValuePreview.text(Base64.getDecoder().decode(base64));
                 out.println(JsonValue.line(JsonValue.object(
                         "op",
                         "put",
@@ -84,9 +78,8 @@ public final class ExportCommand implements Command {
                         "content_type",
                         item.path("content_type"),
                         "ttl",
-                        item.has("expires_in_ms")
-                                ? Math.clamp(item.path("expires_in_ms").asLong(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX)
-                                        + "ms"
+                        item.has(end)
+                                ? Math.clamp(item.path(end).asLong(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX) + "ms"
                                 : null)));
                 count++;
             }

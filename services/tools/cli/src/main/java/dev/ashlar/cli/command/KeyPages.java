@@ -23,7 +23,7 @@ final class KeyPages {
         this.left = limit == null ? Long.MAX_VALUE : limit;
     }
 
-    /** Whether the server has passed over keys whose names only etcd's API can show. */
+    /** Whether the server has passed over keys that only etcd's API can write. */
     boolean hasOmitted() {
         return hasOmitted;
     }
