@@ -838,6 +838,8 @@ components:
           type: string
         version:
           type: string
+        planned:
+          type: boolean
     Sample:
       type: object
       properties:

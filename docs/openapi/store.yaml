@@ -2146,6 +2146,8 @@ components:
           type: string
         version:
           type: string
+        planned:
+          type: boolean
     Sample:
       type: object
       properties:

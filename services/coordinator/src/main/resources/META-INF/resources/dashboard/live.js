@@ -1,7 +1,7 @@
 // The live view: version, role and state of every process, the timeline, and the newest events of processes.
 import { el, table } from './dom.js';
 import { isCrash, timelineChart } from './timeline.js';
-import { phaseOf, rate, showView, stateOf, words } from './view.js';
+import { phaseOf, rate, showView, stateOf, toneOf, words } from './view.js';
 
 const EVENTS_SHOWN = 12;
 /** The classes v0, v1, … of the style sheet. */
@@ -38,7 +38,7 @@ function sections(view, problems) {
 
 function group(title, processes, details) {
   const present = processes.filter(process => process.state !== 'lost');
-  const serving = present.filter(process => phaseOf(process) === 'serving').length;
+  const serving = present.filter(process => ['serving', 'waiting_to_stop'].includes(phaseOf(process))).length;
   const byVersion = [...new Set(present.map(process => process.version).filter(Boolean))]
     .map(version => `${present.filter(process => process.version === version).length} on ${version}`);
   return el('div', {},
@@ -47,11 +47,11 @@ function group(title, processes, details) {
 }
 
 function card(process, details) {
-  const phase = phaseOf(process);
-  return el('article', { className: `process ${phase}` },
+  const [role, load = ''] = phaseOf(process) === 'down' ? [] : details(process);
+  return el('article', { className: `process ${toneOf(process)}` },
     el('h3', {}, process.name, process.version ? el('span', { className: `version ${versionClass(process.version)}` }, process.version) : ''),
-    el('p', {}, stateOf(process)),
-    el('p', { className: 'soft' }, process.phase_reason || (phase === 'down' ? '' : details(process).filter(Boolean).join(' · '))));
+    el('p', {}, stateOf(process), role ? el('span', { className: 'soft' }, ` · ${role}`) : ''),
+    el('p', { className: 'soft' }, process.phase_reason || load));
 }
 
 function storeRole(store) {

@@ -8,7 +8,7 @@ const HEIGHT = 100;
 /** A phase of a second must still be seen. */
 const SPAN_WIDTH_MIN = 3;
 const MINUTE_MS = 60_000;
-const PHASES = ['waiting_to_stop', 'stopping', 'down', 'starting', 'catching_up'];
+const PHASES = ['waiting_to_stop', 'stopping', 'stopped', 'starting', 'catching_up', 'down'];
 
 export const isCrash = event => event.kind.endsWith('_crashed');
 
@@ -42,10 +42,11 @@ export function timelineChart(timeline, names, versionClass) {
   const lane = name => {
     const changes = timeline.changes.filter(change => change.process === name);
     const span = (change, i) => {
-      const serves = change.phase === 'serving';
+      const phase = change.planned ? 'stopped' : change.phase;
+      const serves = phase === 'serving';
       const width = Math.max(serves ? 0 : SPAN_WIDTH_MIN, x(changes[i + 1]?.at_ms ?? toMs) - x(change.at_ms));
-      return { serves, shape: box(serves ? versionClass(change.version) : `phase ${change.phase}`, x(change.at_ms), width, HEIGHT,
-        `${words(change.phase)}, version ${change.version || 'unknown'}, from ${clock(change.at_ms)}`) };
+      return { serves, shape: box(serves ? versionClass(change.version) : `phase ${phase}`, x(change.at_ms), width, HEIGHT,
+        `${words(phase)}, version ${change.version || 'unknown'}, from ${clock(change.at_ms)}`) };
     };
     // Short phases are drawn last, over their neighbors.
     return row('lane', name, changes.at(-1)?.version ?? '', changes.map(span).toSorted((a, b) => b.serves - a.serves).map(each => each.shape));
@@ -73,5 +74,5 @@ export function timelineChart(timeline, names, versionClass) {
       ...[3, 2, 1].map(thirds => el('span', {}, `−${minutes * thirds / 3} min`)), el('span', {}, 'now'))),
     el('p', { className: 'legend' },
       ...[...new Set(timeline.changes.map(change => change.version))].map(version => key(versionClass(version), `serving ${version}`)),
-      ...PHASES.map(phase => key(`phase ${phase}`, phase === 'down' ? 'down, failed or crashed' : words(phase)))));
+      ...PHASES.map(phase => key(`phase ${phase}`, { down: 'down, failed or crashed', stopped: 'planned stop' }[phase] ?? words(phase)))));
 }

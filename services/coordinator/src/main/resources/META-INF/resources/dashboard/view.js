@@ -54,6 +54,9 @@ export function showView(part, sections, { timeline = false } = {}) {
 export const phaseOf = process => process.phase
   ?? (process.silent || process.state === 'down' || process.state === 'lost' ? 'down' : 'serving');
 
+/** The class for the color of a process: a planned stop is no alarm. */
+export const toneOf = process => (process.phase_reason === 'planned stop' ? 'stopped' : phaseOf(process));
+
 export const words = word => word.replaceAll('_', ' ');
 
 /** The phase of a process, and behind it what an operator has ordered, and its alarms. */
@@ -63,7 +66,7 @@ export function stateOf(process) {
   const drains = process.state === 'draining' && phase !== 'stopping' && phase !== 'down';
   const ordered = drains ? (process.leaders ? 'draining' : 'drained') : process.state === 'decommissioning' ? process.state : '';
   return el('span', { title: process.phase_reason ?? '' },
-    el('span', { className: `state ${phase}` }, process.state === 'lost' ? 'lost' : words(phase)),
+    el('span', { className: `state ${toneOf(process)}` }, process.state === 'lost' ? 'lost' : words(phase)),
     ordered ? el('span', { className: 'state draining' }, `, ${ordered}`) : '',
     ...(process.alarms ?? []).map(alarm => el('span', { className: 'state down' }, ` ${alarm}`)));
 }

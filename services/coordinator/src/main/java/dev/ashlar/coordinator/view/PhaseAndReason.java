@@ -6,7 +6,7 @@ import dev.ashlar.common.cluster.Phase;
 public record PhaseAndReason(Phase phase, String reason) {
     static final PhaseAndReason SERVING = new PhaseAndReason(Phase.SERVING, "");
     static final PhaseAndReason STOPPING = new PhaseAndReason(Phase.STOPPING, "");
-    static final PhaseAndReason STOPPED = new PhaseAndReason(Phase.DOWN, "planned stop");
+    static final PhaseAndReason STOPPED = new PhaseAndReason(Phase.DOWN, Phase.PLANNED_STOP);
     static final PhaseAndReason VANISHED =
             new PhaseAndReason(Phase.DOWN, "no stop was announced: crashed, hung or cut off");
     static final PhaseAndReason UNKNOWN = new PhaseAndReason(Phase.UNKNOWN, "");

@@ -89,29 +89,30 @@ public final class TimelineRecorder {
                 present.add(store.name());
                 // A process may register twice, so only an incarnation that has sent a heartbeat counts as a start.
                 long incarnation = store.lastSeenMsAgo() < 0 ? 0 : store.incarnation();
-                recordProcess(store.name(), incarnation, store.phase(), store.version());
+                recordProcess(store.name(), incarnation, store.phase(), store.phaseReason(), store.version());
                 recordLoad(store);
             }
         }
         for (CoordinatorInfo coordinator : view.coordinators()) {
             present.add(coordinator.name());
-            recordProcess(coordinator.name(), coordinator.incarnation(), coordinator.phase(), coordinator.version());
+            recordProcess(coordinator.name(), coordinator.incarnation(), coordinator.phase(), coordinator.phaseReason(), coordinator.version());
         }
         view.shards().forEach(this::recordLeader);
         trim(present);
     }
 
-    private void recordProcess(String name, long incarnation, String phase, String version) {
+    private void recordProcess(String name, long incarnation, String phase, String reason, String version) {
         if (incarnation > 0) {
             Long before = incarnations.put(name, incarnation);
             step.restarts += before != null && before != incarnation ? 1 : 0;
         }
-        PhaseChange last = lastChanges.get(name);
+        boolean planned = reason.equals(Phase.PLANNED_STOP);
+ PhaseChange last = lastChanges.get(name);
         if (Phase.of(phase) != Phase.UNKNOWN
                 && (last == null
                         || !last.phase().equals(phase)
-                        || !last.version().equals(version))) {
-            PhaseChange change = new PhaseChange(nowMs, name, phase, version);
+                        || !last.version().equals(version) || last.planned() != planned)) {
+            PhaseChange change = new PhaseChange(nowMs, name, phase, version, planned);
             changes.add(change);
             lastChanges.put(name, change);
         }

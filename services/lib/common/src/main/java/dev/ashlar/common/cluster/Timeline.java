@@ -27,6 +27,10 @@ public record Timeline(
      */
     public record Sample(long atMs, double requestsPerS, long failed, long p99Ms, int restarts, int leaderChanges) {}
 
-    /** A process has this {@link Phase} and version from {@code atMs} until its next change. */
-    public record PhaseChange(long atMs, String process, String phase, String version) {}
+    /**
+     * A process has this {@link Phase} and version from {@code atMs} until its next change.
+     *
+     * @param planned whether the process is down after a planned stop
+     */
+    public record PhaseChange(long atMs, String process, String phase, String version, boolean planned) {}
 }

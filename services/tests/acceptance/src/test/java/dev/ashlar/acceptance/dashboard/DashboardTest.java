@@ -107,7 +107,7 @@ class DashboardTest extends Dashboard {
         browser.awaitTrue("document.querySelectorAll('.process.serving').length === 2");
 
         store.terminate();
-        browser.awaitTrue("!!document.querySelector('.process.down')?.textContent.includes('planned stop')");
+        browser.awaitTrue("!!document.querySelector('.process.stopped')?.textContent.includes('planned stop')");
         store.start();
         browser.awaitTrue("document.querySelectorAll('.process.serving').length === 2");
         assertThat(texts("td[data-label=Event]")).contains("stopped").doesNotContain("crashed");

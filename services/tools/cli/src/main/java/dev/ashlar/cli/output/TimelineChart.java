@@ -34,7 +34,7 @@ final class TimelineChart {
     private static final List<Phase> PHASES =
             List.of(Phase.DOWN, Phase.STARTING, Phase.CATCHING_UP, Phase.STOPPING, Phase.WAITING_TO_STOP);
 
-    private static final String PHASE_MARKS = "x^~vw";
+    private static final String PHASE_MARKS = "_^~vw";
 
     private final Timeline timeline;
     private final Colors colors;
@@ -99,7 +99,7 @@ final class TimelineChart {
         lines.add(IntStream.range(0, versions.size())
                 .mapToObj(n -> versionMark(n).repeat(2) + " " + ClusterTables.text(versions.get(n)))
                 .collect(Collectors.joining("  ")));
-        lines.add("w waiting to stop  v stopping  x down  ^ starting  ~ catching up  ! crash");
+        lines.add("w waiting to stop  v stopping  _ stopped  ^ starting  ~ catching up  x down  ! crash");
         return lines;
     }
 
@@ -131,8 +131,8 @@ final class TimelineChart {
         for (int i = 0; i < PHASES.size(); i++) {
             Phase phase = PHASES.get(i);
             if (here.stream().anyMatch(change -> Phase.of(change.phase()) == phase)) {
-                String mark = PHASE_MARKS.substring(i, i + 1);
-                return phase == Phase.DOWN ? colors.alarm(mark) : colors.notice(mark);
+                boolean unplanned = here.stream().anyMatch(change -> Phase.of(change.phase()) == Phase.DOWN && !change.planned());
+ return unplanned ? colors.alarm("x") : colors.notice(PHASE_MARKS.substring(i, i + 1));
             }
         }
         return here.isEmpty()
