@@ -2,6 +2,7 @@ package dev.ashlar.coordinator.boot;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +38,9 @@ import dev.ashlar.coordinator.bootstrap.GroupMembers;
 import dev.ashlar.coordinator.bootstrap.Peers;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.state.Intent;
+import dev.ashlar.coordinator.state.Presence;
+import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
 import dev.ashlar.node.config.Versions;
 import dev.ashlar.node.stop.RunMarker;
@@ -251,6 +255,17 @@ public class CoordinatorNode {
         return now.isEmpty()
                 ? running().map(Running::formation).map(Formation::members).orElse(List.of())
                 : now;
+    }
+
+    /** {@code host:port} of the stores that are up, those that serve normally first. */
+    public List<String> storeAddresses() {
+        return running().stream()
+                .flatMap(runs -> runs.group().state().presentStores().stream())
+                .filter(store -> store.presence() == Presence.UP)
+                .sorted(Comparator.comparing((StoreRecord store) -> store.intent() != Intent.SERVE)
+                        .thenComparing(store -> store.id().name()))
+                .map(StoreRecord::httpAddress)
+                .toList();
     }
 
     /** Asks all coordinators for their status. Completes when all have answered or timed out; never fails. */

@@ -1,7 +1,5 @@
 package dev.ashlar.coordinator.dashboard;
 
-import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -9,31 +7,20 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import io.vertx.core.Future;
-import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpClientRequest;
-import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.http.HttpServerResponse;
-import io.vertx.core.http.RequestOptions;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.Access;
-import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
-import dev.ashlar.coordinator.state.Intent;
-import dev.ashlar.coordinator.state.Presence;
-import dev.ashlar.coordinator.state.StoreRecord;
+import dev.ashlar.coordinator.relay.Relay;
 
 /**
  * Proxy for keys, batches, locks and keyspaces, for the dashboard: passes requests to a registered store that is up, and returns
@@ -42,7 +29,6 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * <ol>
  *   <li>The store gets the caller's own token and decides what it permits. It never gets the token of this process,
  *       which permits more.
- *   <li>If a store cannot be reached, it has received nothing, and the next one is tried.
  *   <li>Bodies are streamed. {@link #CONNECTIONS_MAX} limits the concurrent requests, since coordinators have other
  *       work.
  *   <li>A value is arbitrary user data, and here it has the origin of the dashboard. A browser that is led to its
@@ -55,7 +41,7 @@ public class KeysRoute {
     private static final int CONNECTIONS_MAX = 8;
 
     private static final int WAITING_MAX = 64;
-    private static final int CONNECT_TIMEOUT_MS = 1_500;
+
     /** Timeout without a byte in either direction. A store answers a write within 10 s. */
     private static final int IDLE_TIMEOUT_S = 30;
 
@@ -63,7 +49,7 @@ public class KeysRoute {
     static final int BATCH_BYTES_MAX = 16 << 20;
 
     private static final String BATCH = "/v1/batch";
-    private static final int RETRY_AFTER_MS = 1_000;
+
     private static final String VALUE_POLICY = "default-src 'none'; sandbox; frame-ancestors 'none'";
 
     private static final List<CharSequence> REQUEST_HEADERS = List.of(
@@ -91,12 +77,11 @@ public class KeysRoute {
             "Ashlar-Shard");
 
     private final Supplier<List<String>> stores;
-    private final Access access;
-    private final HttpClient http;
+    private final Relay relay;
 
     @Inject
     KeysRoute(CoordinatorNode node, Vertx vertx, Access access) {
-        this(() -> stores(node), vertx, access);
+        this(node::storeAddresses, vertx, access);
     }
 
     /**
@@ -106,11 +91,11 @@ public class KeysRoute {
      */
     KeysRoute(Supplier<List<String>> stores, Vertx vertx, Access access) {
         this.stores = stores;
-        this.access = access;
-        this.http = access.client(
+        this.relay = new Relay(
+                "store",
                 vertx,
+                access,
                 new HttpClientOptions()
-                        .setConnectTimeout(CONNECT_TIMEOUT_MS)
                         .setIdleTimeout(IDLE_TIMEOUT_S)
                         .setMaxPoolSize(CONNECTIONS_MAX)
                         .setMaxWaitQueueSize(WAITING_MAX));
@@ -143,11 +128,7 @@ public class KeysRoute {
                 AccessFilter.refuse(routing, refused.get());
                 return;
             }
-            if (hasBody(request)) {
-                // Read the body only when a store is ready to take it.
-                request.pause();
-            }
-            forwardToNext(request, stores.get().iterator());
+            forward(request);
         }
     }
 
@@ -175,11 +156,6 @@ public class KeysRoute {
                                         + " bytes, which is the limit of a coordinator. Nothing was written; send it to a store"));
     }
 
-    private static boolean hasBody(HttpServerRequest request) {
-        return request.headers().contains(HttpHeaders.CONTENT_LENGTH)
-                || request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
-    }
-
     /** The length that the request declares, which the HTTP server has checked; 0 without a declaration. */
     private static long length(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
@@ -202,85 +178,14 @@ public class KeysRoute {
         };
     }
 
-    /** The addresses of the stores that are up, those that serve normally first. */
-    private static List<String> stores(CoordinatorNode node) {
-        return node.running().stream()
-                .flatMap(running -> running.group().state().presentStores().stream())
-                .filter(store -> store.presence() == Presence.UP)
-                .sorted(Comparator.comparing((StoreRecord store) -> store.intent() != Intent.SERVE)
-                        .thenComparing(store -> store.id().name()))
-                .map(StoreRecord::httpAddress)
-                .toList();
-    }
-
-    private void forwardToNext(HttpServerRequest request, Iterator<String> left) {
-        if (!left.hasNext()) {
-            refuse(request, ErrorCode.NO_LEADER, "this coordinator can reach no store. Nothing was changed");
-            return;
-        }
-        String address = left.next();
-        int colon = address.lastIndexOf(':');
-        RequestOptions options = new RequestOptions()
-                .setMethod(request.method())
-                .setHost(address.substring(0, colon))
-                .setPort(Integer.parseInt(address, colon + 1, address.length(), 10))
-                .setURI(request.uri());
-        access.request(http, options)
-                .onSuccess(open -> forward(request, open, address))
-                .onFailure(unreachable -> forwardToNext(request, left));
-    }
-
-    private static void forward(HttpServerRequest request, HttpClientRequest open, String address) {
-        // The request was created with the token of this process.
-        open.headers().remove(HttpHeaders.AUTHORIZATION);
-        copy(REQUEST_HEADERS, request.headers(), open.headers());
-        request.response().closeHandler(gone -> open.reset());
-        boolean read =
-                request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-        Future<HttpClientResponse> sent = hasBody(request) ? open.send(request) : open.send();
-        sent.onSuccess(answer -> relay(answer, request)).onFailure(lost -> {
-            String what = "the store at " + address + " did not answer: " + lost.getMessage();
-            if (read) {
-                refuse(request, ErrorCode.NO_LEADER, what);
-            } else {
-                refuse(
-                        request,
-                        ErrorCode.TIMEOUT,
-                        what + ". The write may or may not have been applied; read the key to find out");
-            }
+    private void forward(HttpServerRequest request) {
+        Relay.Request onward = new Relay.Request(stores.get(), request.method(), request.uri(), headers -> {
+            headers.remove(HttpHeaders.AUTHORIZATION);
+            Relay.copy(REQUEST_HEADERS, request.headers(), headers);
         });
-    }
-
-    private static void relay(HttpClientResponse from, HttpServerRequest request) {
-        HttpServerResponse to = request.response().setStatusCode(from.statusCode());
-        copy(RESPONSE_HEADERS, from.headers(), to.headers());
-        PageHeaders.set(to.headers(), VALUE_POLICY);
-        if (from.statusCode() >= 400 && hasBody(request) && !request.isEnded()) {
-            // The store has refused the request without reading its body. Close the connection, since nobody reads the
-            // rest. (A batch that is accepted is answered while its lines still arrive.)
-            to.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-        }
-        if (request.method().equals(HttpMethod.HEAD) || from.statusCode() == 204 || from.statusCode() == 304) {
-            to.end();
-            return;
-        }
-        to.setChunked(!to.headers().contains(HttpHeaders.CONTENT_LENGTH));
-        // A truncated answer must not look complete, so close the connection.
-        from.pipe().endOnFailure(false).to(to).onFailure(broken -> request.connection()
-                .close());
-    }
-
-    private static void copy(List<CharSequence> names, MultiMap from, MultiMap to) {
-        for (CharSequence name : names) {
-            List<String> values = from.getAll(name);
-            if (!values.isEmpty()) {
-                to.set(name.toString(), values);
-            }
-        }
-    }
-
-    private static void refuse(HttpServerRequest request, ErrorCode code, String why) {
-        request.resume();
-        ProblemAnswer.send(request, new ApiException(code, why, RETRY_AFTER_MS));
+        relay.stream(request, onward, true, (from, to) -> {
+            Relay.copy(RESPONSE_HEADERS, from, to);
+            PageHeaders.set(to, VALUE_POLICY);
+        });
     }
 }

@@ -143,7 +143,7 @@ public class AdminResource {
                 uri,
                 body,
                 Objects.requireNonNullElse(request.getHeader(HttpHeaders.AUTHORIZATION), ""),
-                Objects.requireNonNullElse(request.getHeader(LeaderAnswer.FORWARDED), ""),
+                Objects.requireNonNullElse(request.getHeader(LeaderRelay.FORWARDED), ""),
                 Optional.of(actor));
         return leader.answer(relayed, () -> here.apply(actor)
                 .thenApply(done -> Response.ok(done).build()));

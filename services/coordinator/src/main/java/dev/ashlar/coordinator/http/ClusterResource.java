@@ -30,11 +30,11 @@ public class ClusterResource {
 
     private final CoordinatorNode node;
     private final ClusterAnswer answer;
-    private final LeaderAnswer leader;
+    private final LeaderRelay leader;
     private final TimelineKeeper timelines;
 
     @Inject
-    ClusterResource(CoordinatorNode node, ClusterAnswer answer, LeaderAnswer leader, TimelineKeeper timelines) {
+    ClusterResource(CoordinatorNode node, ClusterAnswer answer, LeaderRelay leader, TimelineKeeper timelines) {
         this.timelines = timelines;
         this.node = node;
         this.answer = answer;
@@ -45,14 +45,14 @@ public class ClusterResource {
     @GET
     @Path("/cluster")
     public CompletionStage<ClusterView> cluster(
-            @Parameter(hidden = true) @HeaderParam(LeaderAnswer.FORWARDED) String forwarded,
+            @Parameter(hidden = true) @HeaderParam(LeaderRelay.FORWARDED) String forwarded,
             @Parameter(
                             description = "With the timeline of the last 15 minutes",
                             schema = @Schema(type = SchemaType.BOOLEAN))
                     @QueryParam("timeline")
                     String timeline) {
         boolean withTimeline = "true".equals(timeline);
-        return leader.ask(forwarded == null ? "" : forwarded, withTimeline)
+        return leader.view(forwarded == null ? "" : forwarded, withTimeline)
                 .map(found ->
                         found.orElseGet(() -> withTimeline ? answer.view().with(timelines.timeline()) : answer.view()))
                 .toCompletionStage();

@@ -50,7 +50,7 @@ public class GateResource {
             @QueryParam("statefulset") String statefulset,
             @QueryParam("ordinal") String ordinal,
             @HeaderParam(HttpHeaders.AUTHORIZATION) String authorization,
-            @HeaderParam(LeaderAnswer.FORWARDED) String forwarded) {
+            @HeaderParam(LeaderRelay.FORWARDED) String forwarded) {
         if (!"store".equals(statefulset) && !"coordinator".equals(statefulset)) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "statefulset must be store or coordinator");
         }

@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.http;
 
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -8,20 +10,21 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
+import dev.ashlar.coordinator.relay.Relay;
 
 /**
  * Answers what only the leading coordinator can answer, on any coordinator.
@@ -29,14 +32,15 @@ import dev.ashlar.coordinator.boot.CoordinatorNode;
  * <ol>
  *   <li>This one leads: it answers itself.
  *   <li>Another one does: the request goes there once, and its answer comes back unchanged.
- *   <li>Nobody is known to lead, the leader cannot be reached, or the request was sent on before: {@code no_leader}.
- *   <li>The leader got it but its answer is lost: {@code no_leader} for a read; {@code timeout} for a change, whose
- *       outcome is unknown.
+ *   <li>Nobody is known to lead, or the request was sent on before: {@code no_leader}. {@link Relay} has the other
+ *       failures.
  * </ol>
  */
 @ApplicationScoped
 public class LeaderRelay {
-    private static final int CONNECT_TIMEOUT_MS = 1_500;
+    static final String FORWARDED = "Ashlar-Forwarded";
+
+    private static final int VIEW_TIMEOUT_MS = 1_500;
     private static final int TIMEOUT_MS = 12_000;
     private static final int RETRY_AFTER_MS = 1_000;
 
@@ -50,16 +54,14 @@ public class LeaderRelay {
     }
 
     private final CoordinatorNode node;
-    private final Access access;
-    private final HttpClient http;
+    private final ObjectMapper json;
+    private final Relay relay;
 
     @Inject
-    LeaderRelay(CoordinatorNode node, Vertx vertx, Access access) {
+    LeaderRelay(CoordinatorNode node, Vertx vertx, ObjectMapper json, Access access) {
         this.node = node;
-        this.access = access;
-        this.http = access.client(
-                vertx,
-                new HttpClientOptions().setConnectTimeout(CONNECT_TIMEOUT_MS).setMaxPoolSize(8));
+        this.json = json;
+        this.relay = new Relay("leading coordinator", vertx, access, new HttpClientOptions().setMaxPoolSize(12));
     }
 
     /** On an event loop. Fails with an {@link ApiException}. */
@@ -71,38 +73,51 @@ public class LeaderRelay {
         if (running.get().group().leads()) {
             return here.get();
         }
-        String own = node.status().orElseThrow().httpAddress();
-        String leader = running.get()
-                .group()
-                .leader()
-                .map(node::httpAddress)
-                .filter(address -> !address.equals(own))
-                .orElse("");
-        if (!request.forwarded().isEmpty() || leader.isEmpty()) {
-            throw noLeader("this coordinator does not lead the others");
-        }
-        return send(leader, request).toCompletionStage();
+        return send(request, TIMEOUT_MS).map(LeaderRelay::relayed).toCompletionStage();
     }
 
-    private Future<Response> send(String leader, Request request) {
-        RequestOptions options = new RequestOptions()
-                .setMethod(request.method())
-                .setAbsoluteURI("http://" + leader + request.uri())
-                .putHeader(LeaderAnswer.FORWARDED, node.name())
-                .setTimeout(TIMEOUT_MS);
-        if (!request.authorization().isEmpty()) {
-            options.putHeader(HttpHeaders.AUTHORIZATION, request.authorization());
+    /**
+     * The leader's view of the cluster; empty when this coordinator leads, and when the leader is unknown or does not
+     * respond. Never fails.
+     */
+    Future<Optional<ClusterView>> view(String forwarded, boolean timeline) {
+        return send(
+                        new Request(HttpMethod.GET, "/v1/cluster?timeline=" + timeline, new byte[0], "", forwarded),
+                        VIEW_TIMEOUT_MS)
+                .map(this::parseView)
+                .otherwise(silent -> Optional.empty());
+    }
+
+    private Optional<ClusterView> parseView(HttpAnswer response) {
+        try {
+            return response.status() == 200
+                    ? Optional.of(json.readValue(response.body().getBytes(), ClusterView.class))
+                    : Optional.empty();
+        } catch (IOException invalid) {
+            return Optional.empty();
         }
-        request.actor().ifPresent(actor -> options.putHeader(Actor.HEADER, actor.toHeader()));
-        if (request.body().length > 0) {
-            options.putHeader(HttpHeaders.CONTENT_TYPE, "application/json");
+    }
+
+    private Future<HttpAnswer> send(Request request, long timeoutMs) {
+        Optional<String> leader = node.running()
+                .flatMap(running -> running.group().leader())
+                .map(node::httpAddress)
+                .filter(address -> !address.isEmpty()
+                        && !address.equals(node.status().orElseThrow().httpAddress()));
+        if (!request.forwarded().isEmpty() || leader.isEmpty()) {
+            return Future.failedFuture(noLeader("this coordinator does not lead the others"));
         }
-        return access.request(http, options)
-                .recover(unreachable -> Future.failedFuture(noLeader("the leading coordinator at " + leader
-                        + " cannot be reached: " + unreachable.getMessage() + ". Nothing was changed")))
-                .compose(open -> HttpAnswer.of(open, Buffer.buffer(request.body()))
-                        .map(LeaderRelay::relayed)
-                        .recover(lost -> Future.failedFuture(lost(leader, request, lost))));
+        Relay.Request onward = new Relay.Request(List.of(leader.get()), request.method(), request.uri(), headers -> {
+            headers.set(FORWARDED, node.name());
+            if (!request.authorization().isEmpty() && !headers.contains(HttpHeaders.AUTHORIZATION)) {
+                headers.set(HttpHeaders.AUTHORIZATION, request.authorization());
+            }
+            request.actor().ifPresent(actor -> headers.set(Actor.HEADER, actor.toHeader()));
+            if (request.body().length > 0) {
+                headers.set(HttpHeaders.CONTENT_TYPE, "application/json");
+            }
+        });
+        return relay.exchange(onward, Buffer.buffer(request.body()), timeoutMs);
     }
 
     private static Response relayed(HttpAnswer from) {
@@ -118,13 +133,6 @@ public class LeaderRelay {
         if (value != null) {
             to.header(header, value);
         }
-    }
-
-    private static ApiException lost(String leader, Request request, Throwable lost) {
-        String what = "the answer of the leading coordinator at " + leader + " is lost: " + lost.getMessage();
-        return request.method().equals(HttpMethod.GET)
-                ? noLeader(what)
-                : new ApiException(ErrorCode.TIMEOUT, what + ". Whether it was done is not known", RETRY_AFTER_MS);
     }
 
     private static ApiException noLeader(String detail) {

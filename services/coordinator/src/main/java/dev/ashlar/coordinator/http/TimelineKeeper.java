@@ -23,11 +23,11 @@ public class TimelineKeeper {
 
     private final CoordinatorNode node;
     private final ClusterAnswer own;
-    private final LeaderAnswer leader;
+    private final LeaderRelay leader;
     private final TimelineRecorder recorder = new TimelineRecorder();
 
     @Inject
-    TimelineKeeper(CoordinatorNode node, ClusterAnswer own, LeaderAnswer leader) {
+    TimelineKeeper(CoordinatorNode node, ClusterAnswer own, LeaderRelay leader) {
         this.node = node;
         this.own = own;
         this.leader = leader;
@@ -35,7 +35,7 @@ public class TimelineKeeper {
 
     void start(@Observes StartupEvent started, Vertx vertx) {
         vertx.setPeriodic(RECORD_EVERY_MS, timer -> record());
-        vertx.setPeriodic(COPY_EVERY_MS, timer -> leader.ask("", true)
+        vertx.setPeriodic(COPY_EVERY_MS, timer -> leader.view("", true)
                 .onSuccess(view -> view.filter(ClusterView::authoritative).ifPresent(recorder::adopt)));
     }
 

@@ -95,7 +95,12 @@ public final class TimelineRecorder {
         }
         for (CoordinatorInfo coordinator : view.coordinators()) {
             present.add(coordinator.name());
-            recordProcess(coordinator.name(), coordinator.incarnation(), coordinator.phase(), coordinator.phaseReason(), coordinator.version());
+            recordProcess(
+                    coordinator.name(),
+                    coordinator.incarnation(),
+                    coordinator.phase(),
+                    coordinator.phaseReason(),
+                    coordinator.version());
         }
         view.shards().forEach(this::recordLeader);
         trim(present);
@@ -107,11 +112,12 @@ public final class TimelineRecorder {
             step.restarts += before != null && before != incarnation ? 1 : 0;
         }
         boolean planned = reason.equals(Phase.PLANNED_STOP);
- PhaseChange last = lastChanges.get(name);
+        PhaseChange last = lastChanges.get(name);
         if (Phase.of(phase) != Phase.UNKNOWN
                 && (last == null
                         || !last.phase().equals(phase)
-                        || !last.version().equals(version) || last.planned() != planned)) {
+                        || !last.version().equals(version)
+                        || last.planned() != planned)) {
             PhaseChange change = new PhaseChange(nowMs, name, phase, version, planned);
             changes.add(change);
             lastChanges.put(name, change);

@@ -57,7 +57,8 @@ class TimelineRecorderTest {
                 .extracting(PhaseChange::phase, PhaseChange::version)
                 .containsExactly(tuple("serving", "1"), tuple("down", "1"), tuple("serving", "2"));
         assertThat(timeline.changes()).extracting(PhaseChange::planned).containsExactly(false, true, false);
- assertThat(timeline.samples()).extracting(Sample::restarts, Sample::leaderChanges)
+        assertThat(timeline.samples())
+                .extracting(Sample::restarts, Sample::leaderChanges)
                 .containsExactly(tuple(0, 1), tuple(1, 0));
     }
 
@@ -95,7 +96,7 @@ class TimelineRecorderTest {
                 .extracting(Sample::atMs)
                 .isEqualTo(at(100));
         assertThat(timeline.changes()).containsExactly(new PhaseChange(at(10), "store-0", "serving", "1", false));
- assertThat(timeline.events()).extracting(Event::id).containsExactly(3L);
+        assertThat(timeline.events()).extracting(Event::id).containsExactly(3L);
     }
 
     @Test
@@ -118,7 +119,23 @@ class TimelineRecorderTest {
 
     private static ClusterView view(long incarnation, String phase, String version, int term, StoreLoad load) {
         StoreInfo store = new StoreInfo(
-                "store-0", "00", "", "up", incarnation, "", "", version, 0, 1, 1, 0, List.of(), load, phase, phase.equals("down") ? "planned stop" : "", 0);
+                "store-0",
+                "00",
+                "",
+                "up",
+                incarnation,
+                "",
+                "",
+                version,
+                0,
+                1,
+                1,
+                0,
+                List.of(),
+                load,
+                phase,
+                phase.equals("down") ? "planned stop" : "",
+                0);
         return new ClusterView(
                 "c",
                 "coordinator-0",

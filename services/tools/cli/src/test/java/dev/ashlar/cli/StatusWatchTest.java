@@ -48,7 +48,7 @@ class StatusWatchTest {
                             "! store-0 waits to stop: shard 0: store-1 is catching up",
                             "store-0  ────w",
                             "store-1  ─xx═~",
- "store-2  _____",
+                            "store-2  _____",
                             "requests/s  █▄ ██  max 200",
                             "p99 latency  ▁█ ▁▁  max 16 ms",
                             "failed  ·█ ··  3",

@@ -19,10 +19,10 @@ public enum Phase implements Word {
     /** No leading coordinator has observed the process yet, or the phase is one of a newer version. */
     UNKNOWN;
 
- /** The reason of {@link #DOWN} for a process that had announced its stop. */
- public static final String PLANNED_STOP = "planned stop";
+    /** The reason of {@link #DOWN} for a process that had announced its stop. */
+    public static final String PLANNED_STOP = "planned stop";
 
- public static Phase of(String word) {
+    public static Phase of(String word) {
         return Word.of(UNKNOWN, word);
     }
 

@@ -68,7 +68,9 @@ public final class ClusterJson {
                         each -> new Timeline.PhaseChange(
                                 each.path("at_ms").asLong(),
                                 text(each, "process"),
-                                text(each, "phase"), text(each, "version"), each.path("planned").asBoolean())),
+                                text(each, "phase"),
+                                text(each, "version"),
+                                each.path("planned").asBoolean())),
                 list(
                         json.path("events"),
                         each -> new Event(

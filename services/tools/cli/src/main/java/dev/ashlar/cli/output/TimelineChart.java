@@ -131,8 +131,9 @@ final class TimelineChart {
         for (int i = 0; i < PHASES.size(); i++) {
             Phase phase = PHASES.get(i);
             if (here.stream().anyMatch(change -> Phase.of(change.phase()) == phase)) {
-                boolean unplanned = here.stream().anyMatch(change -> Phase.of(change.phase()) == Phase.DOWN && !change.planned());
- return unplanned ? colors.alarm("x") : colors.notice(PHASE_MARKS.substring(i, i + 1));
+                boolean unplanned =
+                        here.stream().anyMatch(change -> Phase.of(change.phase()) == Phase.DOWN && !change.planned());
+                return unplanned ? colors.alarm("x") : colors.notice(PHASE_MARKS.substring(i, i + 1));
             }
         }
         return here.isEmpty()
