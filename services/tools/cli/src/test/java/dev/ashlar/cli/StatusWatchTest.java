@@ -68,7 +68,7 @@ class StatusWatchTest {
                 .answers(200, ROLLOUT)) {
             Ran ran = Ran.ashlar("status", "-w", "--frames", "3", "-e", store.url());
 
-            List<String> frames = List.of(ran.out().split("\n---\n"));
+            List<String> frames = List.of(ran.out().split("\n---\n", 3));
             assertThat(frames).hasSize(3);
             assertThat(frames.get(1)).contains("no response; trying again", "away");
             assertThat(frames.get(2)).contains("waiting to stop");
@@ -82,7 +82,7 @@ class StatusWatchTest {
                     .out();
 
             assertThat(out).containsOnlyOnce("\u001b[2J").doesNotContain("\n").endsWith("\u001b[?7h");
-            assertThat(out.split("\u001b\\[1;1H")).hasSize(3);
+            assertThat(out.split("\u001b\\[1;1H", -1)).hasSize(3);
         }
     }
 

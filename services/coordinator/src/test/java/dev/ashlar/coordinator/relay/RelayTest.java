@@ -1,0 +1,128 @@
+package dev.ashlar.coordinator.relay;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Whole responses and broken streams. {@code KeysRouteTest} has streamed requests. */
+class RelayTest {
+    private static final long WAIT_MS = 60_000;
+
+    private final Vertx vertx = Vertx.vertx();
+    private final Relay relay = new Relay(
+            "peer", vertx, Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1"), new HttpClientOptions());
+
+    @AfterEach
+    void close() throws Exception {
+        await(vertx.close());
+    }
+
+    @Test
+    void theFirstPeerThatCanBeReachedGetsTheRequest() throws Exception {
+        String echo = serve(request -> request.body().onSuccess(body -> request.response()
+                .setStatusCode(409)
+                .end(request.uri() + " " + request.getHeader("From") + " " + body)));
+
+        HttpAnswer response = exchange(HttpMethod.POST, unused(), echo);
+
+        assertThat(response.status()).isEqualTo(409);
+        assertThat(response.body().toString()).isEqualTo("/call?a=1 me body");
+    }
+
+    @Test
+    void withoutAPeerNothingIsChanged() {
+        assertThatThrownBy(() -> exchange(HttpMethod.POST, unused()))
+                .cause()
+                .hasMessageContaining("Nothing was changed")
+                .isInstanceOfSatisfying(
+                        ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER));
+    }
+
+    @Test
+    void aWriteWhoseResponseIsLostIsNotSentAgain() throws Exception {
+        AtomicInteger received = new AtomicInteger();
+        String rude = serve(request -> {
+            received.incrementAndGet();
+            request.connection().close();
+        });
+
+        assertThatThrownBy(() -> exchange(HttpMethod.POST, rude, rude))
+                .cause()
+                .isInstanceOfSatisfying(
+                        ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMEOUT));
+        assertThat(received).hasValue(1);
+    }
+
+    @Test
+    void aStreamThatBreaksOffDoesNotLookComplete() throws Exception {
+        String whole = serve(request -> request.response().setChunked(true).end("all"));
+        String broken = serve(
+                request -> request.response().setChunked(true).write("half").onComplete(written -> request.connection()
+                        .close()));
+
+        assertThat(download(whole)).isEqualTo("all");
+        assertThatThrownBy(() -> download(broken)).isInstanceOf(IOException.class);
+    }
+
+    private String download(String peer) throws Exception {
+        String front = serve(client -> relay.stream(
+                client, new Relay.Request(List.of(peer), HttpMethod.GET, "/", headers -> {}), false, (from, to) -> {}));
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(
+                            HttpRequest.newBuilder(URI.create("http://" + front))
+                                    .build(),
+                            BodyHandlers.ofString())
+                    .body();
+        }
+    }
+
+    private HttpAnswer exchange(HttpMethod method, String... addresses) throws Exception {
+        Relay.Request request =
+                new Relay.Request(List.of(addresses), method, "/call?a=1", headers -> headers.set("From", "me"));
+        return await(Future.future(done -> vertx.runOnContext(
+                loop -> relay.exchange(request, Buffer.buffer("body"), WAIT_MS).onComplete(done))));
+    }
+
+    private String serve(Handler<HttpServerRequest> handler) throws Exception {
+        return "127.0.0.1:"
+                + await(vertx.createHttpServer().requestHandler(handler).listen(0, "127.0.0.1"))
+                        .actualPort();
+    }
+
+    private static String unused() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+
+    private static <T> T await(Future<T> future) throws Exception {
+        return future.toCompletionStage().toCompletableFuture().get(WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+}
