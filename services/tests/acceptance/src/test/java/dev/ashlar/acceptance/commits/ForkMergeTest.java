@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -150,12 +151,18 @@ class ForkMergeTest {
         assertThat(objects(folder)).isEqualTo(before);
     }
 
-    /** The objects of both services, without the one field that this release adds to pods. */
+    /** The objects of both services, without the field and the variable that this release adds to pods. */
     private List<JsonNode> objects(String folder) throws Exception {
         List<JsonNode> objects = new ArrayList<>(fork.render(folder + "/store").objects());
         objects.addAll(fork.render(folder + "/coordinator").objects());
         for (JsonNode object : objects) {
             object.findParents("enableServiceLinks").forEach(pod -> ((ObjectNode) pod).remove("enableServiceLinks"));
+            if (object.path("kind").asText().equals("StatefulSet")) {
+                JsonNode container = object.at("/spec/template/spec/containers/0");
+                ((ArrayNode) container.path("env"))
+                        .removeIf(variable -> variable.path("name").asText().equals("ASHLAR_VERSION")
+                                && variable.path("value").equals(container.path("image")));
+            }
         }
         return objects;
     }
