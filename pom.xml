@@ -14,6 +14,7 @@
     <module>services/lib/etcd</module>
     <module>services/lib/server</module>
     <module>services/lib/client</module>
+    <module>services/lib/backup</module>
     <module>services/store</module>
     <module>services/coordinator</module>
     <module>services/tools/cli</module>
@@ -30,6 +31,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
 
     <quarkus.version>3.33.2</quarkus.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <microraft.version>0.9</microraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The compiler of messages; the library of the BOM must not be older. -->
@@ -56,6 +58,18 @@
         <version>${quarkus.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>bom</artifactId>
+        <version>${aws-sdk.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.ashlar</groupId>
+        <artifactId>ashlar-backup</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.ashlar</groupId>
@@ -216,6 +230,10 @@
           <configuration>
             <argLine>${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- No test may ask the machine that runs it for AWS credentials. -->
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
             <systemPropertyVariables>
               <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             </systemPropertyVariables>

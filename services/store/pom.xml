@@ -28,6 +28,10 @@
       <artifactId>ashlar-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.ashlar</groupId>
+      <artifactId>ashlar-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.quarkus</groupId>
       <artifactId>quarkus-rest</artifactId>
     </dependency>

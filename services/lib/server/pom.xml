@@ -8,7 +8,7 @@
     <relativePath>../../../pom.xml</relativePath>
   </parent>
   <artifactId>ashlar-server</artifactId>
-  <description>What stores and coordinators share: tokens, TLS, overload limits, checks of settings, the safe stop, and Jobs.</description>
+  <description>What stores and coordinators share: tokens, TLS, overload limits, checks of settings, and the safe stop.</description>
 
   <dependencies>
     <dependency>
@@ -71,26 +71,6 @@
 
   <build>
     <plugins>
-      <!-- A server for BucketCopiesTest: a program of its own, since its libraries are not to meet ours. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>s3-server</id>
-            <phase>generate-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <artifact>org.gaul:s3proxy:2.6.0:jar:jar-with-dependencies</artifact>
-              <outputDirectory>${project.build.directory}/tools</outputDirectory>
-              <stripVersion>true</stripVersion>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- Checks that both services run on themselves. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -20,6 +20,10 @@
       <artifactId>ashlar-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.ashlar</groupId>
+      <artifactId>ashlar-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

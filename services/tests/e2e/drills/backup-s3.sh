@@ -1,6 +1,6 @@
 # Backups leave the cluster: the nightly Job copies its file to S3-compatible storage. All claims are deleted, that of the backups too, and a new
 # cluster is filled from the storage, by commits.
-# S3_URL, S3_KEY_ID and S3_SECRET name a bucket; without them S3Proxy runs beside the test cluster.
+# S3_URL, S3_KEY_ID and S3_SECRET name a bucket; without them SeaweedFS runs beside the test cluster.
 kn get cronjob backup > /dev/null 2>&1 || die "environment $ENVIRONMENT has no backup: run this drill with ENVIRONMENT=partitioned"
 client_up
 plain=$(head_commit)

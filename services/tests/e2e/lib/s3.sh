@@ -1,23 +1,25 @@
-# S3-compatible storage for the test cluster: S3Proxy on this machine, with files in a folder. It checks signatures.
+# S3-compatible storage for the test cluster: SeaweedFS on this machine (WEED names its program). It checks signatures.
 
 s3_server=''
 
 s3_up() { # sets S3_URL, S3_KEY_ID, S3_SECRET
-  local jar=services/lib/server/target/tools/s3proxy-jar-with-dependencies.jar address port
-  [ -f "$jar" ] || mvn -q -B -ntp -Dquick generate-test-resources -pl services/lib/server -am || die "no S3Proxy"
+  local address port=${S3_PORT:-8333}
+  command -v "${WEED:-weed}" > /dev/null || die "no SeaweedFS: set WEED, or install seaweedfs from conda-forge"
   address=$(k get endpoints kubernetes -o 'jsonpath={.subsets[0].addresses[0].ip}') # this machine, as pods see it
-  mkdir -p "$work/s3/backups"
-  printf '%s\n' "s3proxy.endpoint=http://$address:0" s3proxy.authorization=aws-v4 s3proxy.identity=drill s3proxy.credential=secret \
-    jclouds.provider=filesystem-nio2 jclouds.identity=x jclouds.credential=x "jclouds.filesystem.basedir=$work/s3" > "$work/s3.properties"
-  "${JAVA_HOME:-$(bin/find-jdk)}/bin/java" -jar "$jar" --properties "$work/s3.properties" > "$work/s3.log" 2>&1 &
+  mkdir -p "$work/s3"
+  echo '{"identities": [{"name": "drill", "actions": ["Admin", "Read", "Write", "List"],
+    "credentials": [{"accessKey": "drill", "secretKey": "secret"}]}]}' > "$work/s3.json"
+  "${WEED:-weed}" server -dir="$work/s3" -ip=127.0.0.1 -master.peers=none -master.telemetry=false -master.volumeSizeLimitMB=64 \
+    -master.port=$((port + 1)) -volume.port=$((port + 2)) -filer.port=$((port + 3)) -volume.max=100 -volume.minFreeSpace=0 \
+    -s3 -s3.config="$work/s3.json" -s3.ip.bind="$address" -s3.port="$port" -s3.port.iceberg=0 > "$work/s3.log" 2>&1 &
   s3_server=$!
-  eventually 60 "S3Proxy listens" grep -q "Started ServerConnector" "$work/s3.log"
-  port=$(sed -n "s/.*Started ServerConnector.*{$address:\([0-9]*\)}.*/\1/p" "$work/s3.log")
+  eventually 60 "SeaweedFS has the bucket" \
+    curl -fs -o /dev/null --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 -u drill:secret -X PUT "http://$address:$port/backups"
   S3_URL=http://$address:$port/backups/drill S3_KEY_ID=drill S3_SECRET=secret
 }
 
 s3_down() {
-  kill "$s3_server"
+  kill -KILL "$s3_server"
   s3_server=''
   unset S3_URL
 }

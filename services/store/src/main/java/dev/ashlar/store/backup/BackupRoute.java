@@ -85,11 +85,11 @@ public class BackupRoute {
     void register(@Observes Router router) {
         router.route("/v1/backup").handler(routing -> {
             Actor actor = audit.actor(routing.request());
-            checked(routing, backups, out -> backup(out, actor));
+            checked(routing, backups, (out, compact) -> backup(out, compact, actor));
         });
         router.route("/internal/v1/shards/:shard/backup").handler(routing -> {
             String shard = routing.pathParam("shard");
-            checked(routing, asked, out -> section(shard, out));
+            checked(routing, asked, (out, compact) -> section(shard, compact, out));
         });
     }
 
@@ -101,7 +101,7 @@ public class BackupRoute {
     /** Writes a body. Blocks. */
     @FunctionalInterface
     private interface Body {
-        void write(ResponseStream out) throws IOException;
+        void write(ResponseStream out, boolean compact) throws IOException;
     }
 
     private void checked(RoutingContext routing, Semaphore places, Body body) {
@@ -141,13 +141,14 @@ public class BackupRoute {
 
     private void run(HttpServerRequest request, Semaphore places, Body body) {
         Context context = vertx.getOrCreateContext();
+        boolean compact = "compact=true".equals(request.query());
         begin(request);
         request.response().setChunked(true);
         ResponseStream out = new ResponseStream(request.response(), context);
         try {
             threads.execute(() -> {
                 try {
-                    body.write(out);
+                    body.write(out, compact);
                     out.finish();
                 } catch (ApiException refused) {
                     context.runOnContext(now -> fail(request, out, refused));
@@ -176,13 +177,13 @@ public class BackupRoute {
         }
     }
 
-    private void backup(ResponseStream out, Actor actor) throws IOException {
+    private void backup(ResponseStream out, boolean compact, Actor actor) throws IOException {
         BackupHeader header =
                 new BackupHeader(map.state().clusterId(), System.currentTimeMillis(), version, map.shards());
         BackupWriter backup = new BackupWriter(out, header);
         long startNanos = System.nanoTime();
         for (int shard = 0; shard < header.shards(); shard++) {
-            sections.write(shard, backup);
+            sections.write(shard, compact, backup);
         }
         long items = backup.finish().stream().mapToLong(ShardSummary::items).sum();
         audit.event(
@@ -192,10 +193,10 @@ public class BackupRoute {
                         + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
     }
 
-    private void section(String text, ResponseStream out) throws IOException {
+    private void section(String text, boolean compact, ResponseStream out) throws IOException {
         if (!text.matches("\\d{1,4}") || Integer.parseInt(text) >= map.shards()) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no shard '" + text + "'");
         }
-        var unused = sections.writeLed(Integer.parseInt(text), out);
+        var unused = sections.writeLed(Integer.parseInt(text), compact, out);
     }
 }

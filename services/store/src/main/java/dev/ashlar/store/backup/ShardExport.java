@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
+
+import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.ShardSection;
@@ -27,14 +30,31 @@ import dev.ashlar.store.kv.KvView;
 public final class ShardExport {
     private ShardExport() {}
 
-    static ShardSummary write(KvView view, int shard, OutputStream out) throws IOException {
+    /**
+     * Writes the section of a shard.
+     *
+     * @param compact whether a key that both APIs share has its value once, which release 0.1.0 cannot read
+     */
+    public static ShardSummary write(KvView view, int shard, boolean compact, OutputStream out) throws IOException {
         KeyspaceList keyspaces = view.keyspaces();
         checkThatNoneIsRestored(view, keyspaces);
         ShardSection section = ShardSection.begin(out, shard, view.revision());
-        writeItems(view, section);
-        for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
-            if (!keyspace.getName().isEmpty()) {
-                write(view, keyspace, section);
+        List<KeyspaceEntry> entries = keyspaces.getKeyspacesList().stream()
+                .filter(entry -> !entry.getName().isEmpty())
+                .toList();
+        Optional<KeyspaceEntry> shared = compact && view.isJoined(Keyspaces.DEFAULT)
+                ? entries.stream()
+                        .filter(entry -> entry.getNumber() == Keyspaces.DEFAULT)
+                        .findFirst()
+                : Optional.empty();
+        if (shared.isPresent()) {
+            writeShared(view, shared.get(), section);
+        } else {
+            writeItems(view, section::add);
+        }
+        for (KeyspaceEntry entry : entries) {
+            if (shared.isEmpty() || entry.getNumber() != Keyspaces.DEFAULT) {
+                write(view, entry, section);
             }
         }
         return section.end();
@@ -53,19 +73,24 @@ public final class ShardExport {
         view.checkThatNotRestored(number);
         ShardSection section = ShardSection.begin(out, 0, view.revision());
         if (view.isJoined(number)) {
-            writeItems(view, section);
+            writeItems(view, section::add);
         }
         write(view, keyspace, section);
         return section.end();
     }
 
-    private static void writeItems(KvView view, ShardSection section) throws IOException {
+    @FunctionalInterface
+    private interface ItemSink {
+        void add(BackupItem item) throws IOException;
+    }
+
+    private static void writeItems(KvView view, ItemSink sink) throws IOException {
         long timeMs = view.timeMs();
         Optional<String> after = Optional.empty();
         for (List<Item> part = view.items(after); !part.isEmpty(); part = view.items(after)) {
             for (Item item : part) {
                 if (item.expiresAtMs() == 0 || item.expiresAtMs() > timeMs) {
-                    section.add(new BackupItem(
+                    sink.add(new BackupItem(
                             item.key(),
                             item.value(),
                             item.contentType(),
@@ -79,17 +104,76 @@ public final class ShardExport {
     }
 
     private static void write(KvView view, KeyspaceEntry entry, ShardSection section) throws IOException {
-        int keyspace = entry.getNumber();
-        if (keyspace != Keyspaces.DEFAULT || entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0) {
+        begin(entry, section);
+        new SavedRows(view, entry.getNumber()).writeRest(section);
+    }
+
+    /** Merges the keys of {@code /v1/kv} with the rows of {@code default}: both are in the order of their keys. */
+    private static void writeShared(KvView view, KeyspaceEntry entry, ShardSection section) throws IOException {
+        begin(entry, section);
+        SavedRows rows = new SavedRows(view, Keyspaces.DEFAULT);
+        writeItems(view, item -> {
+            ByteString key = ByteString.copyFromUtf8(item.key());
+            while (rows.nextKeyMatches(key, order -> order < 0)) {
+                section.add(BackupItem.ofKeyspace(rows.take()));
+            }
+            if (rows.nextKeyMatches(key, order -> order == 0)) {
+                section.addShared(item, rows.take());
+            } else {
+                section.add(item);
+            }
+        });
+        rows.writeRest(section);
+    }
+
+    private static void begin(KeyspaceEntry entry, ShardSection section) throws IOException {
+        if (entry.getNumber() != Keyspaces.DEFAULT || entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0) {
             section.add(BackupItem.keyspace(entry.getName(), entry.getQuotaBytes(), entry.getRequestsPerS()));
         }
-        for (List<SavedRow> rows = view.keyspace(keyspace, Optional.empty());
-                !rows.isEmpty();
-                rows = view.keyspace(keyspace, Optional.of(rows.getLast()))) {
-            for (SavedRow row : rows) {
-                if (!view.isCopyOfExpiringKey(keyspace, row)) {
-                    section.add(BackupItem.ofKeyspace(row.toByteArray()));
+    }
+
+    /** Cursor over the rows that a backup has of a keyspace. */
+    private static final class SavedRows {
+        private final KvView view;
+        private final int keyspace;
+        private List<SavedRow> part;
+        private int index;
+
+        SavedRows(KvView view, int keyspace) throws IOException {
+            this.view = view;
+            this.keyspace = keyspace;
+            this.part = view.keyspace(keyspace, Optional.empty());
+        }
+
+        private boolean hasNext() throws IOException {
+            while (!part.isEmpty()) {
+                if (index == part.size()) {
+                    part = view.keyspace(keyspace, Optional.of(part.getLast()));
+                    index = 0;
+                } else if (view.isCopyOfExpiringKey(keyspace, part.get(index))) {
+                    index++;
+                } else {
+                    return true;
                 }
+            }
+            return false;
+        }
+
+        /** Whether the next row is a key, and its comparison with {@code key} passes the test. */
+        boolean nextKeyMatches(ByteString key, IntPredicate order) throws IOException {
+            return hasNext()
+                    && part.get(index).hasKey()
+                    && order.test(ByteString.unsignedLexicographicalComparator()
+                            .compare(part.get(index).getKey().getKv().getKey(), key));
+        }
+
+        byte[] take() {
+            return part.get(index++).toByteArray();
+        }
+
+        void writeRest(ShardSection section) throws IOException {
+            while (hasNext()) {
+                section.add(BackupItem.ofKeyspace(take()));
             }
         }
     }

@@ -50,6 +50,7 @@ public class ShardSections {
     private static final long RETRY_MS = 200;
     private static final long ANSWER_TIMEOUT_MS = 5_000;
     private static final int CONNECT_TIMEOUT_MS = 2_000;
+    private static final int COMPACT_FORMAT_MIN = 4;
 
     private final Vertx vertx;
     private final Replicas replicas;
@@ -71,17 +72,17 @@ public class ShardSections {
     }
 
     /** Writes the section of a shard into a backup. */
-    void write(int shard, BackupWriter backup) throws IOException {
+    void write(int shard, boolean compact, BackupWriter backup) throws IOException {
         long deadlineNanos = System.nanoTime() + Limits.STREAM_LEADER_WAIT_MS * 1_000_000;
         while (true) {
             try {
                 Replica replica = replicas.of(shard);
                 if (replica != null && replica.leads()) {
                     try (KvView view = led(replica)) {
-                        backup.shard(out -> ShardExport.write(view, shard, out));
+                        backup.shard(out -> ShardExport.write(view, shard, mayCompact(compact), out));
                     }
                 } else {
-                    try (RemoteSection section = remote(shard)) {
+                    try (RemoteSection section = remote(shard, compact)) {
                         backup.shard(shard, new BufferedInputStream(section));
                     }
                 }
@@ -96,14 +97,19 @@ public class ShardSections {
     }
 
     /** Writes the section of a shard that this store leads; fails with {@code no_leader} otherwise. */
-    ShardSummary writeLed(int shard, OutputStream out) throws IOException {
+    ShardSummary writeLed(int shard, boolean compact, OutputStream out) throws IOException {
         Replica replica = replicas.of(shard);
         if (replica == null || !replica.leads()) {
             throw LeaderWait.noLeader(shard, "this store does not lead it");
         }
         try (KvView view = led(replica)) {
-            return ShardExport.write(view, shard, out);
+            return ShardExport.write(view, shard, mayCompact(compact), out);
         }
+    }
+
+    /** While a rollback is possible, the earlier release must be able to restore every backup. */
+    private boolean mayCompact(boolean asked) {
+        return asked && replicas.format() >= COMPACT_FORMAT_MIN;
     }
 
     private static KvView led(Replica replica) throws IOException {
@@ -115,7 +121,7 @@ public class ShardSections {
         return replica.kv().view();
     }
 
-    private RemoteSection remote(int shard) throws IOException {
+    private RemoteSection remote(int shard, boolean compact) throws IOException {
         String address = leaders.address(shard);
         if (address.isEmpty()) {
             throw LeaderWait.noLeader(shard, "it may be electing one");
@@ -125,7 +131,7 @@ public class ShardSections {
                 .setMethod(HttpMethod.GET)
                 .setHost(address.substring(0, colon))
                 .setPort(Integer.parseInt(address, colon + 1, address.length(), 10))
-                .setURI("/internal/v1/shards/" + shard + "/backup")
+                .setURI("/internal/v1/shards/" + shard + "/backup" + (compact ? "?compact=true" : ""))
                 .putHeader(Headers.FORWARDED, membership.name());
         CompletableFuture<RemoteSection> opened = new CompletableFuture<>();
         Context context = vertx.getOrCreateContext();

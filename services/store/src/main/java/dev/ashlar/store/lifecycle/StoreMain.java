@@ -9,9 +9,10 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.tls.ApiProperties;
+import dev.ashlar.backup.job.JobCommand;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.dns.NameCache;
-import dev.ashlar.node.job.JobCommand;
+import dev.ashlar.node.job.RetiredJobs;
 import dev.ashlar.node.stop.BeforeShutdown;
 import dev.ashlar.store.backup.RecoverCommand;
 
@@ -37,6 +38,9 @@ public class StoreMain implements QuarkusApplication {
         NameCache.shorten();
         if (JobCommand.isAsked(args)) {
             System.exit(JobCommand.run(args, System.getenv()));
+        }
+        if (RetiredJobs.isAsked(args)) {
+            System.exit(RetiredJobs.run(args));
         }
         if (RecoverCommand.isAsked(args)) {
             System.exit(RecoverCommand.run(args, System.err));

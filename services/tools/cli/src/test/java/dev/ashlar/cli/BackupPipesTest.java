@@ -146,6 +146,32 @@ class BackupPipesTest {
         assertThat(ashlar(new byte[3], "backup", "--verify", "-")).isEqualTo(3);
     }
 
+    @Test
+    void keysOfABackupAreExportedWithoutAskingTheCluster() throws Exception {
+        byte[] backup = backup("app/db", SAVED);
+
+        assertThat(ashlar(backup, "export", "--from", "-", "app/")).isZero();
+        assertThat(ashlar(backup, "export", "--from", "-", "app/", "--exact")).isEqualTo(1);
+        assertThat(ashlar(backup, "export", "--from", "-", "--keyspace", "team"))
+                .isEqualTo(1);
+
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .isEqualTo("{\"op\":\"put\",\"key\":\"app/db\",\"text\":\"saved\",\"content_type\":\"text/plain\"}\n");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void aCutBackupExportsNoKey() throws Exception {
+        byte[] backup = backup("a");
+
+        assertThat(ashlar(Arrays.copyOf(backup, backup.length - 10), "export", "--from", "-"))
+                .isEqualTo(3);
+
+        assertThat(out.toString(StandardCharsets.UTF_8))
+                .startsWith("{\"export_failed\"")
+                .hasLineCount(1);
+    }
+
     private int ashlar(byte[] in, String... args) {
         return ashlar(out, in, args);
     }

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 import dev.ashlar.client.error.AshlarException;
@@ -29,6 +30,17 @@ public final class Tls {
 
     /** Believes the certificates of this PEM file alone; one that cannot be used is {@code invalid_argument}. */
     public static SSLContext trusting(String file) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trustManagers(file), null);
+            return context;
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    /** The same trust, for HTTP clients that make their own context. */
+    public static TrustManager[] trustManagers(String file) {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             Collection<? extends Certificate> certificates =
                     CertificateFactory.getInstance("X.509").generateCertificates(in);
@@ -43,9 +55,7 @@ public final class Tls {
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
+            return trust.getTrustManagers();
         } catch (NoSuchFileException missing) {
             throw AshlarException.notSent(ErrorCode.INVALID_ARGUMENT, "the authority " + file + " is not there");
         } catch (IOException | GeneralSecurityException unusable) {

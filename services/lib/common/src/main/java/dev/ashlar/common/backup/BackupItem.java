@@ -10,9 +10,6 @@ package dev.ashlar.common.backup;
  */
 @SuppressWarnings("ArrayRecordComponent") // Items are never compared, and copying up to 1 MiB each would be a waste.
 public record BackupItem(String key, byte[] value, String contentType, long revision, long createRevision, long ttlMs) {
-    /** Tag of the first field of a {@code SavedRow}. */
-    private static final byte ETCD_KEY = 0x0a;
-
     /**
      * A row of a keyspace, which only stores can read. It has no key; the rows come back in their order.
      */
@@ -25,29 +22,24 @@ public record BackupItem(String key, byte[] value, String contentType, long revi
         return new BackupItem("", new byte[0], name, quotaBytes, requestsPerS, 0);
     }
 
-    boolean beginsKeyspace() {
+    public boolean beginsKeyspace() {
         return isOfKeyspace() && !contentType.isEmpty();
     }
 
-    String keyspaceName() {
+    public String keyspaceName() {
         return contentType;
     }
 
-    long keyspaceQuotaBytes() {
+    public long keyspaceQuotaBytes() {
         return revision;
     }
 
-    long keyspaceRequestsPerS() {
+    public long keyspaceRequestsPerS() {
         return createRevision;
     }
 
     public boolean isOfKeyspace() {
         return key.isEmpty();
-    }
-
-    /** Whether this is a key of etcd's API: the rows of keys begin with this byte, others with another one. */
-    boolean isEtcdKey() {
-        return isOfKeyspace() && value.length > 0 && value[0] == ETCD_KEY;
     }
 
     /** Size of key and value in bytes, as counted by the backup. */

@@ -6,10 +6,7 @@ import java.io.InputStream;
 import java.security.DigestInputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
 import dev.ashlar.common.Limits;
 
@@ -36,8 +33,6 @@ public final class BackupReader {
     private SectionCheck section = new SectionCheck(0);
     private boolean whole;
     private boolean isSnapshot;
-    private final Set<String> keyspaces = new LinkedHashSet<>();
-    private long etcdKeys;
 
     /** Reads the header. {@code in} should be buffered. */
     public BackupReader(InputStream in) throws IOException {
@@ -83,22 +78,9 @@ public final class BackupReader {
         return (saved / REVISIONS_APART + 1) * REVISIONS_APART;
     }
 
-    /** Names of the keyspaces of etcd's API that were read. */
-    public Set<String> keyspaces() {
-        return Collections.unmodifiableSet(keyspaces);
-    }
-
-    /** Number of keys of etcd's API that were read. */
-    public long etcdKeys() {
-        return etcdKeys;
-    }
-
-    /** Whether the whole file was a snapshot with one keyspace other than {@code default}, and with nothing else. */
-    public boolean isSnapshotOfOtherKeyspace() {
-        return isSnapshot
-                && keyspaces.size() == 1
-                && !keyspaces.contains(KeyspaceRows.DEFAULT)
-                && shards.stream().allMatch(shard -> shard.items() == 0);
+    /** Whether the whole file was read, and ends as a snapshot for clients of etcd does. */
+    public boolean isSnapshot() {
+        return isSnapshot;
     }
 
     /** Whether the whole backup was read and verified. */
@@ -118,21 +100,11 @@ public final class BackupReader {
                 shards.add(section.summary());
                 section = new SectionCheck(shards.size());
             }
-            items.stream().filter(BackupItem::isOfKeyspace).forEach(this::countKeyspace);
-            etcdKeys += items.stream().filter(BackupItem::isEtcdKey).count();
             if (!items.isEmpty()) {
                 return items;
             }
         }
         return List.of();
-    }
-
-    private void countKeyspace(BackupItem item) {
-        if (item.beginsKeyspace()) {
-            keyspaces.add(item.keyspaceName());
-        } else if (keyspaces.isEmpty()) {
-            keyspaces.add(KeyspaceRows.DEFAULT);
-        }
     }
 
     private static BackupHeader header(Frame frame) throws BackupException {

@@ -1,11 +1,13 @@
 package dev.ashlar.common.backup;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 import dev.ashlar.common.Limits;
@@ -20,6 +22,10 @@ final class ItemCodec {
 
     private static final int KIND_OF_KEYSPACE = 2;
     private static final int KIND_KEYSPACE = 3;
+    /** A key that both APIs share: the key of {@code /v1/kv}, then its row without the bytes of the value. */
+    private static final int KIND_SHARED = 4;
+    /** A row has only a few numbers and short texts behind its value. */
+    private static final int ROW_END_BYTES_MAX = 1 << 10;
 
     private static final int VALUE_BYTES_MAX = Limits.VALUE_BYTES_MAX;
 
@@ -40,6 +46,29 @@ final class ItemCodec {
             return;
         }
         out.writeByte(KIND_ITEM);
+        writeKey(out, item);
+    }
+
+    /** Writes a key and its row with one copy of the value. A reader returns the two items. */
+    static void writeShared(DataOutputStream out, BackupItem item, byte[] row) throws IOException {
+        byte[] value = item.value();
+        for (int end = row.length; end >= value.length && row.length - end <= ROW_END_BYTES_MAX; end--) {
+            int start = end - value.length;
+            if (Arrays.equals(row, start, end, value, 0, value.length)) {
+                out.writeByte(KIND_SHARED);
+                writeKey(out, item);
+                out.writeInt(start);
+                out.write(row, 0, start);
+                out.writeInt(row.length - end);
+                out.write(row, end, row.length - end);
+                return;
+            }
+        }
+        write(out, item);
+        write(out, BackupItem.ofKeyspace(row));
+    }
+
+    private static void writeKey(DataOutputStream out, BackupItem item) throws IOException {
         text(out, item.key());
         text(out, item.contentType());
         out.writeLong(item.revision());
@@ -55,11 +84,7 @@ final class ItemCodec {
             while (in.available() > 0) {
                 int kind = in.readUnsignedByte();
                 if (kind == KIND_OF_KEYSPACE) {
-                    int length = in.readInt();
-                    if (length < 0 || length > in.available()) {
-                        throw frame.malformed();
-                    }
-                    items.add(BackupItem.ofKeyspace(in.readNBytes(length)));
+                    items.add(BackupItem.ofKeyspace(bytes(in)));
                     continue;
                 }
                 if (kind == KIND_KEYSPACE) {
@@ -72,7 +97,7 @@ final class ItemCodec {
                     items.add(BackupItem.keyspace(name, quotaBytes, requestsPerS));
                     continue;
                 }
-                if (kind != KIND_ITEM) {
+                if (kind != KIND_ITEM && kind != KIND_SHARED) {
                     throw new BackupException(
                             "the backup has an item of unknown kind " + kind + ": restore it with a newer version");
                 }
@@ -87,6 +112,13 @@ final class ItemCodec {
                 }
                 byte[] value = in.readNBytes(length);
                 items.add(new BackupItem(key, value, contentType, revision, createRevision, ttlMs));
+                if (kind == KIND_SHARED) {
+                    ByteArrayOutputStream row = new ByteArrayOutputStream();
+                    row.writeBytes(bytes(in));
+                    row.writeBytes(value);
+                    row.writeBytes(bytes(in));
+                    items.add(BackupItem.ofKeyspace(row.toByteArray()));
+                }
             }
         } catch (BackupException known) {
             throw known;
@@ -94,6 +126,14 @@ final class ItemCodec {
             throw frame.malformed();
         }
         return items;
+    }
+
+    private static byte[] bytes(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > in.available()) {
+            throw new EOFException();
+        }
+        return in.readNBytes(length);
     }
 
     static void text(DataOutputStream out, String text) throws IOException {

@@ -41,6 +41,16 @@ public final class ShardSection {
     /** Adds an item. The summary counts keys alone; rows of keyspaces are in its hash. */
     public void add(BackupItem item) throws IOException {
         ItemCodec.write(fields, item);
+        added(item);
+    }
+
+    /** Adds a key that both APIs share, and its row of the keyspace {@code default}, with one copy of the value. */
+    public void addShared(BackupItem item, byte[] row) throws IOException {
+        ItemCodec.writeShared(fields, item, row);
+        added(item);
+    }
+
+    private void added(BackupItem item) throws IOException {
         if (!item.isOfKeyspace()) {
             items++;
             payloadBytes += item.payloadBytes();

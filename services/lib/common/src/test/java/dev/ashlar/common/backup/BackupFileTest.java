@@ -3,6 +3,7 @@ package dev.ashlar.common.backup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,26 +48,44 @@ class BackupFileTest {
         items.add(BackupItem.keyspace("team-a", 5, 7));
         List<BackupItem> read = new ArrayList<>();
         BackupReader reader = readAll(backup(items), read);
-        assertThat(reader.keyspaces()).containsExactly("default", "team-a");
         assertThat(reader.shards()).extracting(ShardSummary::items).containsExactly(3L, 3L, 3L);
         assertThat(read).filteredOn(BackupItem::isOfKeyspace).hasSize(9);
         assertThat(read.get(4).value()).containsExactly(1, 2);
+        assertThat(read.get(5).keyspaceName()).isEqualTo("team-a");
+    }
 
-        KeyspaceRows rows = new KeyspaceRows(HEADER);
-        assertThat(rows.add(read.get(4))).isEmpty();
-        assertThat(rows.add(BackupItem.ofKeyspace(new byte[1 << 20])))
-                .singleElement()
-                .satisfies(request -> {
-                    assertThat(request.path()).startsWith("/v1/keyspaces/default/rows?backup=");
-                    assertThat(request.body()).containsExactly(0, 0, 0, 2, 1, 2);
-                });
-        assertThat(rows.add(read.get(5)))
-                .extracting(request -> request.method() + " " + request.body().length)
-                .containsExactly("POST " + ((1 << 20) + 4), "PUT 0");
-        assertThat(rows.rest()).isEmpty();
-        assertThat(rows.add(read.get(4))).isEmpty();
-        assertThat(rows.rest()).singleElement().satisfies(request -> assertThat(request.path())
-                .startsWith("/v1/keyspaces/team-a/rows?backup="));
+    @Test
+    void aSharedKeyHasItsValueOnceAndIsReadAsKeyAndRow() throws IOException {
+        byte[] value = new byte[10_000];
+        new Random(1).nextBytes(value);
+        byte[] row = ByteBuffer.allocate(10_003)
+                .put((byte) 7)
+                .put(value)
+                .putShort((short) 9)
+                .array();
+        List<BackupItem> written = List.of(
+                new BackupItem("a", value, "text/plain", 2, 1, 0),
+                BackupItem.ofKeyspace(row),
+                new BackupItem("empty", new byte[0], "text/plain", 3, 3, 0),
+                BackupItem.ofKeyspace(new byte[] {1, 2}),
+                new BackupItem("other", new byte[] {5}, "text/plain", 4, 4, 0),
+                BackupItem.ofKeyspace(new byte[] {1, 2}));
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        BackupWriter writer = new BackupWriter(file, new BackupHeader("c-1", 1, "0", 1));
+        writer.shard(out -> {
+            ShardSection section = ShardSection.begin(out, 0, 4);
+            for (int i = 0; i < written.size(); i += 2) {
+                section.addShared(written.get(i), written.get(i + 1).value());
+            }
+            return section.end();
+        });
+        writer.finish();
+
+        List<BackupItem> read = new ArrayList<>();
+        readAll(file.toByteArray(), read);
+
+        assertThat(read).usingRecursiveFieldByFieldElementComparator().isEqualTo(written);
+        assertThat(file.size()).isLessThan(11_000);
     }
 
     @Test
@@ -77,8 +96,7 @@ class BackupFileTest {
 
             assertThat(hash % 512).isZero();
             assertThat(file).endsWith(Sha256.digest().digest(Arrays.copyOf(file, hash)));
-            assertThat(readAll(file, new ArrayList<>()).isSnapshotOfOtherKeyspace())
-                    .isTrue();
+            assertThat(readAll(file, new ArrayList<>()).isSnapshot()).isTrue();
         }
     }
 

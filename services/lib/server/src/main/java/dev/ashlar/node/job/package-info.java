@@ -1,6 +1,2 @@
-/**
- * Commands of Kubernetes Jobs that run with the images of the services: the nightly backup, and the restore into a new
- * cluster. The entry points of store and coordinator call {@link dev.ashlar.node.job.JobCommand} before the framework
- * starts.
- */
+/** Commands of Kubernetes Jobs of earlier versions, which the entry points of store and coordinator still accept. */
 package dev.ashlar.node.job;

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.launch.Programs;
+import dev.ashlar.launch.Service;
 
 /**
  * The command line as users run it: the jar, or the native executable in tests of native executables. Blocks until the
@@ -69,9 +71,27 @@ public final class AshlarCli {
         return builder;
     }
 
-    private static Ran run(Map<String, String> environment, Object... arguments) {
+    /** Runs a command with these environment variables. */
+    static Ran run(Map<String, String> environment, Object... arguments) {
+        return run(builder(environment, arguments));
+    }
+
+    /** Runs a command of the Kubernetes Jobs, as the image of the store does. */
+    static Ran runJob(Map<String, String> environment, Object... arguments) {
+        Programs programs = new Programs(LocalCluster.home());
+        List<String> command = new ArrayList<>(
+                Boolean.getBoolean("ashlar.acceptance.native")
+                        ? programs.nativeCommand(Service.STORE)
+                        : programs.jvmAsShipped(Programs.java(), Service.STORE, List.of("-XX:TieredStopAtLevel=1")));
+        Stream.of(arguments).map(Object::toString).forEach(command::add);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        return run(builder);
+    }
+
+    private static Ran run(ProcessBuilder builder) {
         try {
-            Process process = builder(environment, arguments).start();
+            Process process = builder.start();
             process.getOutputStream().close();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new Ran(process.waitFor(), output);

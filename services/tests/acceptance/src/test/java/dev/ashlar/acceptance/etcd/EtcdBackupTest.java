@@ -46,6 +46,14 @@ class EtcdBackupTest {
             assertThat(backup.exit()).as(backup.output()).isZero();
             assertThat(backup.output()).contains("2 keys, 3 keys of etcd's API");
             saved = found(source, store, "key");
+
+            assertThat(AshlarCli.run(source.cluster(), "del", "own").exit()).isZero();
+            Ran resumed = AshlarCli.run(source.cluster(), "restore", "--resume", file);
+            assertThat(resumed.output()).contains("restored 1 key, 1 were there", "the keyspace team has other data");
+            assertThat(source.get(store, "own")).as("a deleted key comes back").isEqualTo("kept");
+            assertThat(AshlarCli.run(source.cluster(), "export", "--from", file, "--keyspace", "team")
+                            .output())
+                    .contains("\"key\":\"key\",\"text\":\"of the team\"");
         }
         try (EtcdCluster target = EtcdCluster.start("etcd-backup-target", 1).finalized()) {
             ServerProcess store = target.cluster().stores().getFirst();

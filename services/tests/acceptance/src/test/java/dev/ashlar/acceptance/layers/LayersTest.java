@@ -38,11 +38,12 @@ class LayersTest {
             List.of("access", "common"),
             List.of("node", "common", "access"),
             List.of("client", "common"),
-            List.of("store", "common", "raft", "etcd", "access", "node"),
+            List.of("backup", "common", "client"),
+            List.of("store", "common", "raft", "etcd", "access", "node", "backup"),
             List.of("coordinator", "common", "raft", "access", "node"),
             List.of("launch"),
             List.of("bench", "common", "client"),
-            List.of("cli", "common", "client", "launch", "bench"),
+            List.of("cli", "common", "client", "backup", "launch", "bench"),
             List.of("measure", "common", "client", "launch", "bench"),
             List.of("acceptance", "common", "launch"));
 
@@ -97,6 +98,16 @@ class LayersTest {
         rules.add(forbid("common", FRAMEWORKS));
         rules.add(forbid("common", "com.fasterxml..", "org.rocksdb.."));
         rules.add(forbid("client", FRAMEWORKS));
+        rules.add(forbid("backup", FRAMEWORKS));
+        rules.add(new Rule(
+                noClasses()
+                        .that()
+                        .resideOutsideOfPackage(below("backup.s3"))
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage("software.amazon.."),
+                "dev.ashlar.cli.A",
+                "software.amazon.B"));
         rules.add(forbid("store.kv", FRAMEWORKS));
         rules.add(forbid("store.kv", below("store.http")));
         rules.add(forbid("etcd.state", FRAMEWORKS));

@@ -32,27 +32,14 @@ public final class BatchSender {
     /** An item that was not written, with the code of the API and a sentence. */
     public record Refused(BulkItem item, String code, String detail) {}
 
-    /** Beginning of the idempotency keys; empty when items get none. */
-    private final Optional<String> run;
+    /** Beginning of the idempotency keys. */
+    private final String run = UUID.randomUUID().toString();
 
     private final ApiClient stores;
     private final long timeoutMs;
 
     /** @param timeoutMs how long an item is tried that no store can write now */
     public BatchSender(ApiClient stores, long timeoutMs) {
-        this(stores, timeoutMs, Optional.of(UUID.randomUUID().toString()));
-    }
-
-    /**
-     * A sender for items that only create keys. They need no idempotency keys, which double the work of the stores. An item
-     * that is sent again may be refused because its first attempt has created the key.
-     */
-    public static BatchSender ofCreations(ApiClient stores, long timeoutMs) {
-        return new BatchSender(stores, timeoutMs, Optional.empty());
-    }
-
-    private BatchSender(ApiClient stores, long timeoutMs, Optional<String> run) {
-        this.run = run;
         this.stores = stores;
         this.timeoutMs = timeoutMs;
     }
@@ -118,8 +105,7 @@ public final class BatchSender {
         List<Map<String, Object>> body = new ArrayList<>();
         for (BulkItem item : items) {
             Map<String, Object> fields = new LinkedHashMap<>(item.fields());
-            run.ifPresent(id -> fields.putIfAbsent(
-                    "idempotency_key", id + "/" + item.place().replace(' ', '-')));
+            fields.putIfAbsent("idempotency_key", run + "/" + item.place().replace(' ', '-'));
             body.add(fields);
         }
         return new Call(

@@ -1,26 +1,28 @@
 package dev.ashlar.cli.command;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Download;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.file.StoredBackup;
+import dev.ashlar.backup.s3.Bucket;
+import dev.ashlar.backup.s3.S3Location;
+import dev.ashlar.backup.s3.Upload;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.backup.Progress;
-import dev.ashlar.cli.backup.Receive;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.common.backup.BackupReader;
-import dev.ashlar.common.backup.ShardSummary;
 
 /** {@code ashlar backup}: all keys of the cluster into a file. */
 public final class BackupCommand implements Command {
@@ -35,10 +37,14 @@ public final class BackupCommand implements Command {
                         "Every shard is taken at one revision, while the cluster goes on serving; nothing is promised"
                                 + " between shards. The file gets its name when it is whole and checked: an interrupted"
                                 + " backup leaves none.")
-                .argument("FILE", "Must not exist; - is standard output, with --verify standard input.")
+                .argument(
+                        "FILE",
+                        "Must not exist; - is standard output, with --verify standard input. s3://BUCKET/KEY is an"
+                                + " object in S3; in s3://BUCKET/FOLDER/ the backup is named by its time.")
                 .flag("--verify", "Check FILE, which exists; the cluster is not asked.")
                 .examples(
                         "  ashlar backup ashlar-$(date +%F).backup",
+                        "  ashlar backup s3://my-bucket/ashlar/               with the usual AWS_* variables",
                         "  ashlar backup - | gzip > ashlar.backup.gz          the exit code says whether it is whole",
                         "  ashlar backup --verify ashlar-2026-01-31.backup    only check a file that is there");
     }
@@ -48,15 +54,15 @@ public final class BackupCommand implements Command {
         root = session;
         file = given.text("FILE");
         verify = given.has("--verify");
-        Progress progress = new Progress(root.terminal().err(), verify ? "verify" : "backup");
+        Progress progress = Progress.onTerminal(root.terminal().err(), verify ? "verify" : "backup");
         try {
-            BackupReader reader = verify ? checked(progress) : received(progress);
+            Contents backup = verify ? checked(progress) : received(progress);
             PrintStream to = file.equals("-") && !verify
                     ? root.terminal().err()
                     : root.terminal().out();
-            String cluster = reader.header().clusterId();
-            int shards = reader.header().shards();
-            long keys = reader.shards().stream().mapToLong(ShardSummary::items).sum();
+            String cluster = backup.header().clusterId();
+            int shards = backup.header().shards();
+            long keys = backup.keys();
             to.println(
                     root.output() == OutputFormat.json
                             ? JsonValue.line(JsonValue.object(
@@ -69,12 +75,12 @@ public final class BackupCommand implements Command {
                                     "keys",
                                     keys,
                                     "etcd_keys",
-                                    reader.etcdKeys() == 0 ? null : reader.etcdKeys()))
+                                    backup.etcdKeys() == 0 ? null : backup.etcdKeys()))
                             : file + ": whole, cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
-                                    + (reader.etcdKeys() == 0
+                                    + (backup.etcdKeys() == 0
                                             ? ""
-                                            : ", " + Counted.of(reader.etcdKeys(), "key") + " of etcd's API"));
+                                            : ", " + Counted.of(backup.etcdKeys(), "key") + " of etcd's API"));
             return ExitCode.OK.number();
         } catch (IOException failed) {
             throw new CliException(
@@ -105,27 +111,44 @@ public final class BackupCommand implements Command {
         }
     }
 
-    private BackupReader checked(Progress progress) throws IOException {
+    private Contents checked(Progress progress) throws IOException {
         if (file.equals("-")) {
-            return Receive.check(root.terminal().in(), progress);
+            return Contents.verify(root.terminal().in(), progress);
         }
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return Receive.check(in, progress);
+        try (BackupSource source = BackupSource.of(file, root.terminal())) {
+            file = source.name();
+            return Contents.verify(source.file(), progress);
         }
     }
 
-    private BackupReader received(Progress progress) throws IOException, InterruptedException {
+    private Contents received(Progress progress) throws IOException, InterruptedException {
         if (file.equals("-")) {
-            try (InputStream in = root.stores().stream("/v1/backup")) {
-                return Receive.through(new Whole(root.terminal().out()), in, progress);
+            return Download.to(new Whole(root.terminal().out()), root.stores(), progress);
+        }
+        if (S3Location.isS3(file)) {
+            return uploaded(S3Location.parse(file), progress);
+        }
+        refuseIf(Files.exists(Path.of(file)));
+        return Download.to(Path.of(file), root.stores(), progress);
+    }
+
+    /** Streams the backup into the bucket, so that it needs no local disk space. */
+    private Contents uploaded(S3Location location, Progress progress) throws IOException, InterruptedException {
+        String name = location.name().isEmpty() ? StoredBackup.newName() : location.name();
+        try (Bucket bucket = BackupSource.bucket(location, root.terminal())) {
+            file = bucket.address(name);
+            refuseIf(bucket.exists(name));
+            try (Upload upload = bucket.upload(name)) {
+                Contents backup = Download.to(upload, root.stores(), progress);
+                upload.complete();
+                return backup;
             }
         }
-        Path named = Path.of(file);
-        if (Files.exists(named)) {
+    }
+
+    private void refuseIf(boolean exists) {
+        if (exists) {
             throw new CliException(ExitCode.REFUSED, file + " exists already; nothing was done");
-        }
-        try (InputStream in = root.stores().stream("/v1/backup")) {
-            return Receive.into(named, in, progress);
         }
     }
 }

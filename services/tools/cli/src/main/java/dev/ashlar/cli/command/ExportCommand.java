@@ -1,12 +1,22 @@
 package dev.ashlar.cli.command;
 
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Extract;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
+import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
@@ -27,14 +37,29 @@ public final class ExportCommand implements Command {
                                 + " write are left out, with a warning. For a complete copy"
                                 + " with a checksum, use `ashlar backup`.")
                 .optional("PREFIX", "Only keys that start with it.")
+                .option(
+                        "--from",
+                        "BACKUP",
+                        "Read the keys from a backup, as `ashlar restore` names it; the cluster is not asked."
+                                + " A key with a lease gets the TTL of its lease.")
+                .flag("--exact", "With --from: only the key that is named PREFIX.")
+                .option("--keyspace", "NAME", "With --from: the keys of this keyspace of etcd's API.")
                 .examples(
                         "  ashlar export app/ > app.jsonl",
-                        "  ashlar export app/ --context prod | ashlar import - --context staging");
+                        "  ashlar export app/ --context prod | ashlar import - --context staging",
+                        "  ashlar export --from old.backup app/ | ashlar diff - app/          what has changed since",
+                        "  ashlar export --from old.backup app/db --exact | ashlar import -   bring one key back");
     }
 
     @Override
     public int run(Session root, Given given) throws InterruptedException {
         String prefix = given.text("PREFIX");
+        if (given.has("--from")) {
+            return fromBackup(root, given, prefix == null ? "" : prefix);
+        }
+        if (given.has("--exact") || given.has("--keyspace")) {
+            throw new CliException(ExitCode.USAGE, "--exact and --keyspace need --from; nothing was sent");
+        }
         KeyPages pages = new KeyPages(root.stores(), prefix == null ? Map.of() : Map.of("prefix", prefix), null);
         PrintStream out = root.terminal().out();
         long count;
@@ -64,28 +89,65 @@ public final class ExportCommand implements Command {
         long count = 0;
         for (JsonValue items = pages.next(); items.size() > 0; items = pages.next()) {
             for (JsonValue item : items) {
-                String base64 = item.path("value").asText();
-
                 String end = item.has("lease_expires_in_ms") ? "lease_expires_in_ms" : "expires_in_ms";
-                String text = ValuePreview.text(Base64.getDecoder().decode(base64));
-                out.println(JsonValue.line(JsonValue.object(
-                        "op",
-                        "put",
-                        "key",
-                        item.path("key"),
-                        text == null ? "value" : "text",
-                        text == null ? base64 : text,
-                        "content_type",
-                        item.path("content_type"),
-                        "ttl",
-                        item.has(end)
-                                ? Math.clamp(item.path(end).asLong(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX) + "ms"
-                                : null)));
+                out.println(line(
+                        item.path("key").asText(),
+                        Base64.getDecoder().decode(item.path("value").asText()),
+                        item.path("content_type").asText(null),
+                        item.has(end) ? Math.max(1, item.path(end).asLong()) : 0));
                 count++;
             }
             started = true;
             root.terminal().endUnread();
         }
         return count;
+    }
+
+    /** The whole backup is verified before the first line, so that an import never takes keys of a damaged one. */
+    private int fromBackup(Session root, Given given, String prefix) {
+        PrintStream out = root.terminal().out();
+        PrintStream err = root.terminal().err();
+        Optional<String> keyspace = Optional.ofNullable(given.text("--keyspace"));
+        Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
+        AtomicLong count = new AtomicLong();
+        try (BackupSource source = BackupSource.of(given.text("--from"), root.terminal())) {
+            Contents backup = Contents.verify(source.file(), Progress.onTerminal(err, "verify"));
+            if (keyspace.isPresent()
+                    && backup.keyspaces().stream()
+                            .noneMatch(saved -> saved.name().equals(keyspace.get()))) {
+                throw new CliException(ExitCode.NO, source.name() + " has no keyspace " + keyspace.get());
+            }
+            long leftOut = Extract.keys(source.file(), backup, keyspace, selected, key -> {
+                out.println(line(key.name(), key.value(), key.contentType(), key.ttlMs()));
+                count.incrementAndGet();
+            });
+            out.flush();
+            err.println("exported " + Counted.of(count.get(), "key")
+                    + (leftOut == 0
+                            ? ""
+                            : "; left out " + Counted.of(leftOut, "key")
+                                    + " of etcd's API: too large for /v1/kv, or not UTF-8"));
+            return (given.has("--exact") && count.get() == 0 ? ExitCode.NO : ExitCode.OK).number();
+        } catch (IOException failed) {
+            out.println(JsonValue.line(Map.of("export_failed", "unreadable_backup")));
+            throw new CliException(
+                    ExitCode.REFUSED, given.text("--from") + " cannot be read: " + FileTrouble.of(failed));
+        }
+    }
+
+    /** @param ttlMs 0 for a key that does not expire */
+    private static String line(String key, byte[] value, String contentType, long ttlMs) {
+        String text = ValuePreview.text(value);
+        return JsonValue.line(JsonValue.object(
+                "op",
+                "put",
+                "key",
+                key,
+                text == null ? "value" : "text",
+                text == null ? Base64.getEncoder().encodeToString(value) : text,
+                "content_type",
+                contentType,
+                "ttl",
+                ttlMs == 0 ? null : Math.clamp(ttlMs, Limits.TTL_MS_MIN, Limits.TTL_MS_MAX) + "ms"));
     }
 }

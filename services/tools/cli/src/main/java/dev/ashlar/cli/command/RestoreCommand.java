@@ -1,170 +1,119 @@
 package dev.ashlar.cli.command;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
+import java.io.PrintStream;
+import java.time.Duration;
 
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.restore.RefusedException;
+import dev.ashlar.backup.restore.Restore;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.backup.KeyspaceRestore;
-import dev.ashlar.cli.backup.Progress;
-import dev.ashlar.cli.backup.Receive;
-import dev.ashlar.cli.backup.Restore;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
-import dev.ashlar.client.http.Answer;
-import dev.ashlar.client.http.Call;
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.Problem;
-import dev.ashlar.common.backup.BackupItem;
-import dev.ashlar.common.backup.BackupReader;
 
 /** {@code ashlar restore}: a backup into an empty cluster. */
 public final class RestoreCommand implements Command {
-    private static final int BUFFER_BYTES = 1 << 20;
-
-    private Session root;
-    private String source;
-    private boolean resume;
+    private static final String RESUME = "What was restored stays; go on with --resume.";
 
     @Override
     public Syntax syntax() {
         return new Syntax("restore", "Put a backup into an empty cluster, of any size and number of shards.")
                 .description(
-                        "First the whole file is checked: a file that was interrupted or changed is refused before"
-                                + " anything is sent. Then every key is created. A cluster that holds keys is refused."
-                                + " Kept are values, content types and what is left of times to live. Revisions (ETags) go"
-                                + " on above those of the backup if the cluster is finalized; otherwise they begin anew.",
+                        "The whole file is verified before anything is sent. A cluster that holds keys is refused, and"
+                                + " no key is ever overwritten. Values, content types and what is left of times to live"
+                                + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
+                                + " finalized; otherwise they begin anew.",
                         "What etcdctl snapshot save has written of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
-                        "It is not atomic: what an interrupted restore has put stays, and --resume goes on with the"
-                                + " rest.")
-                .argument("FILE", "A backup, or a snapshot of a keyspace; - is standard input.")
+                        "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
+                                + " or prefix see `ashlar export --from`.")
+                .argument(
+                        "FILE",
+                        "A backup, or a snapshot of a keyspace; - is standard input. s3://BUCKET/KEY is an object in"
+                                + " S3, and s3://BUCKET/FOLDER/ the newest backup there.")
                 .flag(
                         "--resume",
-                        "Write only the keys that are missing, after an interrupted restore or a deletion. Keys that are there"
-                                + " must be equal to those of the file.")
+                        "Write only the keys that are missing, after an interrupted restore or a deletion. Keys with"
+                                + " other values stay as they are, and the exit code is then 3.")
+                .flag(
+                        "--separate-apis",
+                        "Restore keys that /v1/kv and etcd's API shared into a cluster with several shards, where each"
+                                + " API has its own keys.")
                 .examples(
                         "  ashlar restore ashlar-2026-01-31.backup",
                         "  ashlar restore --resume ashlar-2026-01-31.backup   after an interruption",
+                        "  ashlar restore s3://my-bucket/ashlar/              the newest backup there",
                         "  gunzip < ashlar.backup.gz | ashlar restore -       kept in a temporary file until it is"
                                 + " checked");
     }
 
     @Override
     public int run(Session session, Given given) throws InterruptedException {
-        root = session;
-        source = given.text("FILE");
-        resume = given.has("--resume");
-        if (!source.equals("-")) {
-            return restore(Path.of(source));
+        PrintStream err = session.terminal().err();
+        Restore.Options options = new Restore.Options(
+                given.has("--resume"), given.has("--separate-apis"), Duration.ofMillis(session.timeoutMs()));
+        try (BackupSource source = BackupSource.of(given.text("FILE"), session.terminal());
+                ApiClient stores = session.busyStores()) {
+            Contents backup = Contents.verify(source.file(), Progress.onTerminal(err, "verify"));
+            Restore restore = new Restore(stores, source.file(), backup, options, note -> err.println("note: " + note));
+            restore.check().ifPresent(why -> {
+                throw new RefusedException(why);
+            });
+            return report(session, write(restore, err), options.resumes());
+        } catch (RefusedException refused) {
+            throw new CliException(ExitCode.REFUSED, refused.getMessage());
+        } catch (IOException failed) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    given.text("FILE") + " cannot be restored, nothing was sent: " + FileTrouble.of(failed));
         }
+    }
+
+    private static Restore.Result write(Restore restore, PrintStream err) throws InterruptedException {
         try {
-            Path kept = Files.createTempFile("ashlar-restore-", ".backup");
-            try {
-                Files.copy(root.terminal().in(), kept, StandardCopyOption.REPLACE_EXISTING);
-                return restore(kept);
-            } finally {
-                Files.delete(kept);
-            }
-        } catch (IOException failed) {
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    "the backup cannot be kept in a temporary file, nothing was sent: " + FileTrouble.of(failed));
-        }
-    }
-
-    private Integer restore(Path file) throws InterruptedException {
-        BackupReader whole;
-        try (InputStream in = Files.newInputStream(file)) {
-            whole = Receive.check(in, new Progress(root.terminal().err(), "verify"));
-        } catch (IOException failed) {
-            throw new CliException(
-                    ExitCode.REFUSED, source + " cannot be restored, nothing was sent: " + FileTrouble.of(failed));
-        }
-        KeyspaceRestore keyspace = new KeyspaceRestore(root.stores(), whole.header());
-        if (whole.isSnapshotOfOtherKeyspace()) {
-            keyspace.check(whole.keyspaces(), resume);
-        } else if (resume) {
-            keyspace.begin(whole.keyspaces());
-        } else {
-            refuseData();
-            keyspace.begin(whole.keyspaces());
-            beginAbove(whole.restoredAbove());
-        }
-        Progress progress = new Progress(root.terminal().err(), "restore");
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES);
-                Restore restore = new Restore(root.busyStores(), root.timeoutMs(), resume, progress)) {
-            BackupReader reader = new BackupReader(in);
-            for (List<BackupItem> items = reader.next(); !items.isEmpty(); items = reader.next()) {
-                String where = "shard " + reader.shards().size() + " of "
-                        + reader.header().shards();
-                for (BackupItem item : items) {
-                    if (item.isOfKeyspace()) {
-                        keyspace.put(item);
-                    } else {
-                        restore.put(item, where);
-                    }
-                }
-            }
-            restore.finish();
-            keyspace.finish();
-            progress.done();
-            root.terminal()
-                    .out()
-                    .println(
-                            root.output() == OutputFormat.json
-                                    ? JsonValue.line(JsonValue.object(
-                                            "restored",
-                                            restore.created(),
-                                            "were_there",
-                                            restore.equal(),
-                                            "etcd_keys",
-                                            reader.etcdKeys() == 0 ? null : reader.etcdKeys()))
-                                    : "restored " + Counted.of(restore.created(), "key")
-                                            + (resume ? ", " + restore.equal() + " were there" : "")
-                                            + (reader.etcdKeys() == 0
-                                                    ? ""
-                                                    : "; " + Counted.of(reader.etcdKeys(), "key") + " of etcd's API"));
-            return ExitCode.OK.number();
+            restore.begin();
+            return restore.write(Progress.onTerminal(err, "restore"));
         } catch (IOException changed) {
-            throw new CliException(ExitCode.REFUSED, source + " changed while it was read: " + FileTrouble.of(changed));
-        }
-    }
-
-    /** Entity tags and fencing tokens of the lost cluster must not come again. A restore without that is still one. */
-    private void beginAbove(long revision) throws InterruptedException {
-        Answer answer =
-                root.stores().send(new Call("POST", "/v1/revision?above=" + revision, Map.of(), Optional.empty()));
-        if (!answer.ok()) {
-            root.terminal()
-                    .err()
-                    .println(
-                            "note: revisions (ETags) and fencing tokens begin anew, so clients must read again before they"
-                                    + " compare: " + Problem.of(answer).getMessage());
-        }
-    }
-
-    private void refuseData() throws InterruptedException {
-        JsonValue keys = new KeyPages(root.stores(), Map.of("keys_only", "true"), 1L).next();
-        if (keys.size() > 0) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "the cluster holds keys ("
-                            + keys.iterator().next().path("key").asText()
-                            + ", for one); nothing was changed. Restore into an empty cluster, or use --resume to write"
-                            + " the keys that are missing.");
+                    "the backup changed while it was read: " + FileTrouble.of(changed) + ". " + RESUME);
+        } catch (AshlarException failed) {
+            err.println("the restore was interrupted. " + RESUME);
+            throw failed;
         }
+    }
+
+    private static int report(Session session, Restore.Result result, boolean resumed) {
+        long etcdKeys = result.etcdKeys();
+        String text = "restored " + Counted.of(result.created(), "key")
+                + (resumed ? ", " + result.present() + " were there" : "")
+                + (etcdKeys == 0 ? "" : "; " + Counted.of(etcdKeys, "key") + " of etcd's API");
+        String json = JsonValue.line(JsonValue.object(
+                "restored",
+                result.created(),
+                "were_there",
+                result.present(),
+                "etcd_keys",
+                etcdKeys == 0 ? null : etcdKeys));
+        session.terminal().out().println(session.output() == OutputFormat.json ? json : text);
+        if (!result.conflicts().isEmpty()) {
+            session.terminal().out().flush();
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    String.join("; ", result.conflicts())
+                            + ". Nothing was overwritten, and everything else was restored. To compare:"
+                            + " `ashlar export --from FILE | ashlar diff -`.");
+        }
+        return ExitCode.OK.number();
     }
 }

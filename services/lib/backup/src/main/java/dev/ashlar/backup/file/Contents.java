@@ -1,0 +1,157 @@
+package dev.ashlar.backup.file;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.BackupReader;
+import dev.ashlar.common.backup.ShardSummary;
+
+/** What a backup contains, as found by reading it to its verified end. */
+public final class Contents {
+    /** Key in which the restore Job keeps its state. */
+    public static final String RESTORE_MARK = "ashlar/restored";
+
+    public static final String DEFAULT = "default";
+
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    /** A keyspace of etcd's API. */
+    public static final class Keyspace {
+        private final String name;
+        private final Optional<BackupItem> limits;
+        private long keys;
+
+        private Keyspace(String name, Optional<BackupItem> limits) {
+            this.name = name;
+            this.limits = limits;
+        }
+
+        public String name() {
+            return name;
+        }
+
+        /** The item with its quota and request rate, which {@code default} has only if they were set. */
+        public Optional<BackupItem> limits() {
+            return limits;
+        }
+
+        public long keys() {
+            return keys;
+        }
+    }
+
+    /** Receives the items of a backup in their order. */
+    @FunctionalInterface
+    public interface Visitor<E extends Exception> {
+        /** @param keyspace the keyspace to which the item belongs, if it {@link BackupItem#isOfKeyspace} */
+        void visit(BackupItem item, String keyspace) throws IOException, E;
+    }
+
+    private final Map<String, Keyspace> keyspaces = new LinkedHashMap<>();
+    private final BackupReader reader;
+    private Optional<String> mark = Optional.empty();
+
+    private Contents(InputStream in, Progress progress) throws IOException {
+        reader = read(in, (item, keyspace) -> {
+            progress.add(item.isOfKeyspace() ? 0 : 1, item.payloadBytes());
+            count(item, keyspace);
+        });
+        progress.done();
+    }
+
+    /** Reads a backup to its end. Fails unless it is complete and intact. */
+    public static Contents verify(InputStream in, Progress progress) throws IOException {
+        return new Contents(in, progress);
+    }
+
+    public static Contents verify(Path file, Progress progress) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return verify(in, progress);
+        }
+    }
+
+    /** Reads a backup again, item by item. */
+    public static <E extends Exception> void read(Path file, Visitor<E> visitor) throws IOException, E {
+        try (InputStream in = Files.newInputStream(file)) {
+            read(in, visitor);
+        }
+    }
+
+    private static <E extends Exception> BackupReader read(InputStream in, Visitor<E> visitor) throws IOException, E {
+        BackupReader reader = new BackupReader(new BufferedInputStream(in, BUFFER_BYTES));
+        String keyspace = DEFAULT;
+        for (List<BackupItem> items = reader.next(); !items.isEmpty(); items = reader.next()) {
+            for (BackupItem item : items) {
+                keyspace = item.beginsKeyspace() ? item.keyspaceName() : keyspace;
+                visitor.visit(item, keyspace);
+            }
+        }
+        return reader;
+    }
+
+    private void count(BackupItem item, String keyspace) {
+        if (item.beginsKeyspace()) {
+            keyspaces.put(keyspace, new Keyspace(keyspace, Optional.of(item)));
+        } else if (item.isOfKeyspace()) {
+            keyspaces.computeIfAbsent(keyspace, name -> new Keyspace(name, Optional.empty())).keys +=
+                    new EtcdRow(item.value()).isKey() ? 1 : 0;
+        } else if (item.key().equals(RESTORE_MARK)) {
+            mark = Optional.of(new String(item.value(), StandardCharsets.UTF_8));
+        }
+    }
+
+    public BackupHeader header() {
+        return reader.header();
+    }
+
+    /** Number of keys of {@code /v1/kv}. */
+    public long keys() {
+        return reader.shards().stream().mapToLong(ShardSummary::items).sum();
+    }
+
+    /** Number of keys in all keyspaces. A key that both APIs share counts here and in {@link #keys}. */
+    public long etcdKeys() {
+        return keyspaces.values().stream().mapToLong(Keyspace::keys).sum();
+    }
+
+    public Collection<Keyspace> keyspaces() {
+        return Collections.unmodifiableCollection(keyspaces.values());
+    }
+
+    /** Number of keys that are saved as those of the keyspace {@code default}. */
+    public long keysOfDefault() {
+        return keyspaces.containsKey(DEFAULT) ? keyspaces.get(DEFAULT).keys() : 0;
+    }
+
+    /** Whether the keys of {@code /v1/kv} were also those of the keyspace {@code default}, as with one shard. */
+    public boolean sharesKeys() {
+        return header().shards() == 1 && keys() > 0 && keyspaces.containsKey(DEFAULT);
+    }
+
+    /** Whether this is what {@code etcdctl snapshot save} has written of a keyspace other than {@code default}. */
+    public boolean isSnapshotOfNamedKeyspace() {
+        return reader.isSnapshot() && keys() == 0 && keyspaces.size() == 1 && !keyspaces.containsKey(DEFAULT);
+    }
+
+    /** Revision above which the shards of a restored cluster begin. */
+    public long restoredAbove() {
+        return reader.restoredAbove();
+    }
+
+    /** The value of {@link #RESTORE_MARK} in the backup. */
+    public Optional<String> restoreMark() {
+        return mark;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.ashlar.backup.file;
+
+import java.io.BufferedOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+import dev.ashlar.client.http.ApiClient;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+/** Downloads a backup from a store, and verifies it while it arrives. */
+public final class Download {
+    /** Asks for each value once. Older stores ignore the parameter. */
+    private static final String PATH = "/v1/backup?compact=true";
+
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    private Download() {}
+
+    /** Writes a backup to a stream. The stream has a complete backup only if this method returns. */
+    public static Contents to(OutputStream out, ApiClient stores, Progress progress)
+            throws IOException, InterruptedException {
+        try (InputStream in = stores.stream(PATH)) {
+            Contents contents = Contents.verify(new Tee(in, out), progress);
+            out.flush();
+            return contents;
+        }
+    }
+
+    /** Writes a backup to a file, which gets its name only when it is complete and on the disk. */
+    public static Contents to(Path file, ApiClient stores, Progress progress) throws IOException, InterruptedException {
+        Path part = part(file);
+        try {
+            Contents contents = toPart(part, stores, progress);
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            return contents;
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** The name of a file while it is incomplete. */
+    public static Path part(Path file) {
+        return file.resolveSibling(file.getFileName() + ".part");
+    }
+
+    /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
+    public static Contents toPart(Path part, ApiClient stores, Progress progress)
+            throws IOException, InterruptedException {
+        try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
+            Contents contents =
+                    to(new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES), stores, progress);
+            channel.force(true);
+            return contents;
+        }
+    }
+
+    /** Copies what is read. */
+    private static final class Tee extends FilterInputStream {
+        private final OutputStream copy;
+
+        Tee(InputStream in, OutputStream copy) {
+            super(in);
+            this.copy = copy;
+        }
+
+        @Override
+        public int read() throws IOException {
+            int one = in.read();
+            if (one >= 0) {
+                copy.write(one);
+            }
+            return one;
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            int count = in.read(into, offset, length);
+            if (count > 0) {
+                copy.write(into, offset, count);
+            }
+            return count;
+        }
+    }
+}

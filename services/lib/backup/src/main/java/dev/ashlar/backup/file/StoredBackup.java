@@ -1,0 +1,70 @@
+package dev.ashlar.backup.file;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.BackupReader;
+
+/**
+ * A backup in a directory or in a bucket. Backups are ordered by time and never by name, which a person can choose.
+ *
+ * @param createdMs when the backup began, according to its header; without a readable header, when it was stored
+ */
+public record StoredBackup(String name, long createdMs) {
+    public static final String SUFFIX = ".backup";
+    public static final Comparator<StoredBackup> NEWEST_FIRST = Comparator.comparingLong(StoredBackup::createdMs)
+            .thenComparing(StoredBackup::name)
+            .reversed();
+
+    private static final String PREFIX = "ashlar-";
+
+    /** The name of a backup that begins now: {@code ashlar-2026-01-31T023000Z.backup}. */
+    public static String newName() {
+        return PREFIX + Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "") + SUFFIX;
+    }
+
+    /** Reads the time from the first bytes of a backup. */
+    public static StoredBackup of(String name, InputStream start, long storedMs) throws IOException {
+        try {
+            return new StoredBackup(name, new BackupReader(start).header().createdMs());
+        } catch (BackupException noHeader) {
+            return new StoredBackup(name, storedMs);
+        }
+    }
+
+    /** The backups in a directory, newest first. */
+    public static List<StoredBackup> in(Path directory) throws IOException {
+        List<StoredBackup> backups = new ArrayList<>();
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.filter(each -> each.toString().endsWith(SUFFIX) && Files.isRegularFile(each))
+                    .toList()) {
+                // A file that another user has copied here may be unreadable, which must not stop the nightly backup.
+                try (InputStream in = Files.isReadable(file)
+                        ? new BufferedInputStream(Files.newInputStream(file))
+                        : InputStream.nullInputStream()) {
+                    backups.add(of(
+                            file.getFileName().toString(),
+                            in,
+                            Files.getLastModifiedTime(file).toMillis()));
+                }
+            }
+        }
+        backups.sort(NEWEST_FIRST);
+        return backups;
+    }
+
+    /** Whether the backup Job copies this backup and deletes it when it is old. It leaves other names alone. */
+    public boolean isRotated() {
+        return name.startsWith(PREFIX);
+    }
+}

@@ -1,0 +1,155 @@
+package dev.ashlar.backup.job;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Download;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.file.StoredBackup;
+import dev.ashlar.backup.s3.Bucket;
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.common.disk.FreeSpace;
+
+/**
+ * The command of the backup CronJob: {@code backup DIRECTORY}.
+ *
+ * <ol>
+ *   <li>Delete the partial files of earlier runs that were killed, since they take the disk space of this one.
+ *   <li>Download a backup. If the volume is full, delete the oldest backup and try again, but never delete the newest.
+ *   <li>Discard a backup without keys: after a loss of data such backups would push out the good ones.
+ *   <li>Delete all backups but the newest ones, and copy them to the bucket ({@link BucketCopies}).
+ * </ol>
+ *
+ * <p>Exit codes: 0 success, 3 no backup, 4 a backup that was not copied.
+ */
+final class BackupJob {
+    private static final int EXIT_NO = 3;
+    /** The manifests repeat no Job that ends so: it would make another backup. */
+    private static final int EXIT_NOT_COPIED = 4;
+
+    /** A volume with less free space than this counts as full after a failed write. */
+    private static final long FULL_BYTES = 1 << 20;
+
+    private final Path directory;
+    private final JobSettings settings;
+
+    private BackupJob(Path directory, JobSettings settings) {
+        this.directory = directory;
+        this.settings = settings;
+    }
+
+    static int run(Path directory, Map<String, String> environment) {
+        try {
+            return new BackupJob(directory, new JobSettings(environment)).backUp();
+        } catch (IOException | AshlarException e) {
+            System.out.println("backup: no backup was made: " + (e.getMessage() == null ? e : e.getMessage())
+                    + (e instanceof AshlarException refused ? advice(refused) : ""));
+            return EXIT_NO;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return EXIT_NO;
+        }
+    }
+
+    private int backUp() throws IOException, InterruptedException {
+        tidy();
+        Path file = directory.resolve(StoredBackup.newName());
+        Path part = Download.part(file);
+        try (ApiClient stores = settings.stores()) {
+            if (!RestoreJob.isWorthRestoring(download(stores, part))) {
+                return withoutKeys();
+            }
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+        long bytes = Files.size(file);
+        System.out.println("backup: " + file + ", " + bytes + " bytes, " + tidy() + " older ones deleted");
+        return copy();
+    }
+
+    private Contents download(ApiClient stores, Path part) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return Download.toPart(part, stores, Progress.inLog(System.out, "backup"));
+            } catch (IOException e) {
+                makeRoom(e);
+            }
+        }
+    }
+
+    /** Deletes the oldest backup if the volume is full. Throws {@code failure} if it has another cause. */
+    private void makeRoom(IOException failure) throws IOException {
+        if (FreeSpace.of(directory) >= FULL_BYTES) {
+            throw failure;
+        }
+        List<Path> backups = backups();
+        if (backups.size() < 2) {
+            throw new IOException(
+                    directory + " is full, and there is no older backup to delete: use a larger volume", failure);
+        }
+        Files.delete(backups.getLast());
+        System.out.println("backup: " + directory + " is full: " + backups.getLast() + " was deleted");
+    }
+
+    /** Reports a backup without keys. That is a failure if earlier backups exist. */
+    private int withoutKeys() throws IOException {
+        int older = backups().size();
+        System.out.println("backup: no backup was made: the cluster has no keys, or a restore is still running."
+                + " Older backups that were kept: " + older);
+        return older == 0 ? 0 : EXIT_NO;
+    }
+
+    private int copy() {
+        try {
+            Optional<Bucket> named = settings.bucket();
+            if (named.isPresent()) {
+                try (Bucket bucket = named.get()) {
+                    BucketCopies.update(directory, bucket, settings.keptInBucket());
+                }
+            }
+            return 0;
+        } catch (IOException | RuntimeException e) {
+            System.out.println("backup: the backup was made, and not copied out of the cluster: " + e.getMessage()
+                    + ". The next run copies it");
+            return EXIT_NOT_COPIED;
+        }
+    }
+
+    private static String advice(AshlarException refused) {
+        return switch (refused.status()) {
+            case 401 -> " Set ASHLAR_TOKEN.";
+            case 403 -> " The token of ASHLAR_TOKEN must have the role admin.";
+            default -> "";
+        };
+    }
+
+    /** Deletes partial files and all backups but the newest ones; returns the number of deleted backups. */
+    private int tidy() throws IOException {
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(directory, "ashlar-*.part")) {
+            for (Path part : parts) {
+                Files.delete(part);
+            }
+        }
+        List<Path> old = backups().stream().skip(settings.keptInVolume()).toList();
+        for (Path file : old) {
+            Files.delete(file);
+        }
+        return old.size();
+    }
+
+    /** The backups that this Job rotates, newest first. */
+    private List<Path> backups() throws IOException {
+        return BucketCopies.rotated(StoredBackup.in(directory)).stream()
+                .map(backup -> directory.resolve(backup.name()))
+                .toList();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.ashlar.backup.job;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.backup.s3.Bucket;
+import dev.ashlar.backup.s3.S3Location;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.Endpoints;
+import dev.ashlar.client.http.Tls;
+
+/** The environment variables of the Jobs, which docs/settings.md lists. */
+record JobSettings(Map<String, String> environment) {
+    /** A variable has a value that cannot be used. */
+    static final class InvalidException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        InvalidException(String message) {
+            super(message);
+        }
+    }
+
+    ApiClient stores() throws IOException {
+        Optional<String> token = text("ASHLAR_TOKEN");
+        Optional<String> tokenFile = text("ASHLAR_TOKEN_FILE");
+        if (token.isEmpty() && tokenFile.isPresent()) {
+            try {
+                token = Optional.of(Files.readString(Path.of(tokenFile.get())).strip());
+            } catch (IOException unreadable) {
+                throw new InvalidException("ASHLAR_TOKEN_FILE cannot be read: " + unreadable);
+            }
+        }
+        return ApiClient.patient(new Connection(
+                Endpoints.parse(text("ASHLAR_STORE_URL").orElse("http://store:8080")),
+                token,
+                text("ASHLAR_CA_FILE").map(Tls::trusting),
+                timeout()));
+    }
+
+    /** How long each request is retried while the cluster is unavailable. */
+    Duration timeout() throws InvalidException {
+        return Duration.ofSeconds(positive("ASHLAR_WAIT_S", 300));
+    }
+
+    int keptInVolume() throws InvalidException {
+        return positive("ASHLAR_KEEP", 7);
+    }
+
+    int keptInBucket() throws InvalidException {
+        return positive("ASHLAR_S3_KEEP", 30);
+    }
+
+    boolean separatesApis() {
+        return text("ASHLAR_SEPARATE_APIS").map(Boolean::parseBoolean).orElse(false);
+    }
+
+    /** Opens the bucket, if one is named. */
+    Optional<Bucket> bucket() throws InvalidException {
+        Optional<String> url = text("ASHLAR_S3_URL");
+        try {
+            return url.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(Bucket.open(S3Location.parse(url.get()).asFolder(), environment));
+        } catch (IOException unusable) {
+            throw new InvalidException("ASHLAR_S3_URL: " + unusable.getMessage());
+        }
+    }
+
+    /** A number, where anything below 1 counts as 1. */
+    private int positive(String name, int otherwise) throws InvalidException {
+        try {
+            return Math.max(1, text(name).map(Integer::parseInt).orElse(otherwise));
+        } catch (NumberFormatException wrong) {
+            throw new InvalidException(name + " is not a number: " + environment.get(name));
+        }
+    }
+
+    private Optional<String> text(String name) {
+        return Optional.ofNullable(environment.get(name)).map(String::strip).filter(value -> !value.isEmpty());
+    }
+}

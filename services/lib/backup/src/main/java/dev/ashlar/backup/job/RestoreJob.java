@@ -1,0 +1,211 @@
+package dev.ashlar.backup.job;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.file.StoredBackup;
+import dev.ashlar.backup.restore.RefusedException;
+import dev.ashlar.backup.restore.Restore;
+import dev.ashlar.backup.s3.Bucket;
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.error.UnknownOutcomeException;
+import dev.ashlar.client.error.UnreachableException;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.backup.BackupException;
+
+/**
+ * The command of the Job that restores a backup into a new cluster: {@code restore PATH}, where the path is a backup or
+ * a directory of backups. It keeps its state in the key {@value Contents#RESTORE_MARK}, so it can fail at any point and
+ * start again, and a Job object that is deleted and created again does no harm.
+ *
+ * <ul>
+ *   <li>No such key: restore the newest backup with keys, of the directory and the bucket. The cluster that replaced a
+ *       lost one may have been backed up too.
+ *   <li>{@code begun}: resume with the same file, even if there are newer ones.
+ *   <li>{@code done}: exit, whatever clients have written or deleted since.
+ * </ul>
+ *
+ * <p>Exit codes: 0 success, 3 refused, 1 try again.
+ */
+final class RestoreJob {
+    /** Prefix of the mark's value until the restore is complete; the name of the file follows. */
+    private static final String BEGUN = "begun ";
+
+    private static final int EXIT_AGAIN = 1;
+    private static final int EXIT_NO = 3;
+
+    private final JobSettings settings;
+    private final ApiClient stores;
+
+    private RestoreJob(JobSettings settings, ApiClient stores) {
+        this.settings = settings;
+        this.stores = stores;
+    }
+
+    static int run(Path path, Map<String, String> environment) {
+        JobSettings settings = new JobSettings(environment);
+        try (ApiClient stores = settings.stores()) {
+            new RestoreJob(settings, stores).restore(path);
+            return 0;
+        } catch (RefusedException | AshlarException | IOException e) {
+            boolean mayPass = mayPass(e);
+            System.out.println(
+                    "restore: " + (mayPass ? "" : "refused: ") + (e.getMessage() == null ? e : e.getMessage()));
+            return mayPass ? EXIT_AGAIN : EXIT_NO;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return EXIT_AGAIN;
+        }
+    }
+
+    private static boolean mayPass(Exception failure) {
+        return switch (failure) {
+            case UnreachableException _, UnknownOutcomeException _ -> true;
+            case AshlarException refused -> refused.status() == 429 || refused.status() >= 500;
+            case RefusedException _, JobSettings.InvalidException _ -> false;
+            default -> true;
+        };
+    }
+
+    /** False for a backup without keys, and for one of a partly restored cluster, whose own backup has more. */
+    static boolean isWorthRestoring(Contents backup) {
+        return backup.keys() + backup.etcdKeys() > (backup.restoreMark().isPresent() ? 1 : 0)
+                && backup.restoreMark().filter(state -> state.startsWith(BEGUN)).isEmpty();
+    }
+
+    private void restore(Path path) throws IOException, InterruptedException {
+        String state = readMark();
+        if (state.startsWith("done")) {
+            System.out.println("restore: this cluster was restored already (" + state + "), nothing was changed");
+            return;
+        }
+        boolean resumes = state.startsWith(BEGUN);
+        Chosen chosen = choose(resumes ? begun(path, state) : path);
+        Restore restore = new Restore(
+                stores,
+                chosen.file(),
+                chosen.contents(),
+                new Restore.Options(resumes, settings.separatesApis(), settings.timeout()),
+                note -> System.out.println("restore: " + note));
+        // The mark describes the cluster that contains it.
+        restore.skip(Contents.RESTORE_MARK);
+        awaitAcceptance(restore);
+        restore.begin();
+        writeMark(BEGUN + chosen.file().getFileName());
+        Restore.Result result = restore.write(Progress.inLog(System.out, "restore"));
+        String done = "done " + chosen.file().getFileName() + ", " + (result.created() + result.present()) + " keys";
+        writeMark(done);
+        System.out.println("restore: " + done);
+        if (!result.conflicts().isEmpty()) {
+            throw new RefusedException(String.join("; ", result.conflicts())
+                    + ". Nothing was overwritten, and everything else was restored.");
+        }
+    }
+
+    /** The file with which an earlier attempt began. */
+    private static Path begun(Path path, String state) {
+        Path file = Files.isDirectory(path) ? path.resolve(state.substring(BEGUN.length())) : path;
+        if (!state.equals(BEGUN + file.getFileName())) {
+            throw new RefusedException("an earlier restore of another file did not finish: " + state);
+        }
+        return file;
+    }
+
+    private record Chosen(Path file, Contents contents) {}
+
+    /** The file that the path names, or the newest backup with keys. What the volume lacks comes from the bucket. */
+    private Chosen choose(Path path) throws IOException {
+        if (Files.isRegularFile(path)) {
+            return verified(path).orElseThrow(() -> new RefusedException("no backup with keys in " + path));
+        }
+        Optional<Bucket> bucket = settings.bucket();
+        try {
+            for (Path file : Files.isDirectory(path) ? newestFirst(path, bucket) : List.of(path)) {
+                String name = file.getFileName().toString();
+                if (!Files.exists(file)) {
+                    if (bucket.isEmpty() || !bucket.get().exists(name)) {
+                        throw new RefusedException("the backup " + file + " is missing");
+                    }
+                    bucket.get().get(name, file);
+                    System.out.println("restore: copied from " + bucket.get().address(name));
+                }
+                Optional<Chosen> chosen = verified(file);
+                if (chosen.isPresent()) {
+                    return chosen.get();
+                }
+            }
+            throw new RefusedException("no backup with keys in " + path);
+        } finally {
+            bucket.ifPresent(Bucket::close);
+        }
+    }
+
+    private static List<Path> newestFirst(Path directory, Optional<Bucket> bucket) throws IOException {
+        List<StoredBackup> backups = new ArrayList<>(StoredBackup.in(directory));
+        if (bucket.isPresent()) {
+            backups.addAll(bucket.get().list());
+        }
+        return backups.stream()
+                .sorted(StoredBackup.NEWEST_FIRST)
+                .map(backup -> directory.resolve(backup.name()))
+                .distinct()
+                .toList();
+    }
+
+    private static Optional<Chosen> verified(Path file) throws IOException {
+        try {
+            Contents contents = Contents.verify(file, Progress.inLog(System.out, "verify"));
+            if (isWorthRestoring(contents)) {
+                return Optional.of(new Chosen(file, contents));
+            }
+        } catch (BackupException damaged) {
+            throw new RefusedException(
+                    file + ": " + damaged.getMessage() + ". Move it away, or name the file to restore");
+        }
+        System.out.println("restore: skipped, because it has no keys or comes from a partly restored cluster: " + file);
+        return Optional.empty();
+    }
+
+    /** A new cluster accepts keyspaces once it has finalized itself. */
+    private void awaitAcceptance(Restore restore) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
+        Optional<String> why = restore.check();
+        why.ifPresent(reason -> System.out.println("restore: waiting, since " + reason));
+        while (why.isPresent()) {
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw new IOException(why.get());
+            }
+            TimeUnit.SECONDS.sleep(1);
+            why = restore.check();
+        }
+    }
+
+    private String readMark() throws InterruptedException {
+        Answer mark = stores.send(Call.get(Paths.key(Contents.RESTORE_MARK)));
+        if (!mark.ok() && mark.status() != 404) {
+            throw Problem.of(mark);
+        }
+        return mark.ok() ? new String(mark.body(), StandardCharsets.UTF_8).strip() : "";
+    }
+
+    private void writeMark(String state) throws InterruptedException {
+        stores.ask(new Call(
+                "PUT",
+                Paths.key(Contents.RESTORE_MARK),
+                Map.of("Content-Type", "text/plain"),
+                Optional.of(state.getBytes(StandardCharsets.UTF_8))));
+    }
+}

@@ -1,0 +1,121 @@
+package dev.ashlar.backup.restore;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.BackupItem;
+
+/**
+ * Restores one keyspace of etcd's API. The keyspace refuses its clients from {@link #begin} to {@link #finish}, and its
+ * leases begin in {@code finish}. Every request may be sent twice. Not thread-safe.
+ */
+final class KeyspaceWriter {
+    private static final int BODY_BYTES = 512 << 10;
+    /** The last row of a keyspace of which the backup has nothing: revision 1. */
+    private static final byte[] EMPTY_KEYSPACE = {0x20, 1};
+    /** Stores refuse a keyspace that is in use with the code of a cluster that is not finalized, and these words. */
+    private static final String IN_USE = "has other data";
+
+    /** What a cluster says to the restore of a keyspace. */
+    sealed interface Check {
+        record Accepted() implements Check {}
+
+        record InUse(String why) implements Check {}
+
+        /** A conflict that may pass, as when the cluster is not finalized yet. */
+        record NotYet(String why) implements Check {}
+    }
+
+    private final ApiClient stores;
+    private final String name;
+    private final String backup;
+    private final Optional<BackupItem> limits;
+    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
+    /** Users, leases and the revision, which follow the keys. */
+    private final List<byte[]> lastRows = new ArrayList<>();
+
+    KeyspaceWriter(ApiClient stores, BackupHeader header, String name, Optional<BackupItem> limits) {
+        this.stores = stores;
+        this.name = name;
+        this.backup = header.clusterId() + "." + header.createdMs();
+        this.limits = limits;
+    }
+
+    /**
+     * Asks whether the cluster accepts the keyspace. Changes nothing.
+     *
+     * @param resumes whether the keyspace may have what an earlier restore of this backup has written
+     */
+    Check check(boolean resumes) throws InterruptedException {
+        Answer response = stores.send(post((resumes ? backup : "none.0") + "&check=true", new byte[0]));
+        if (response.ok() || response.status() == 404) {
+            return new Check.Accepted();
+        }
+        if (response.status() != 409) {
+            throw Problem.of(response);
+        }
+        String why = Problem.of(response).getMessage();
+        return why.contains(IN_USE) ? new Check.InUse(why) : new Check.NotYet(why);
+    }
+
+    /** Creates the keyspace if it is missing, and closes it to clients. */
+    void begin() throws InterruptedException {
+        if (limits.isPresent()) {
+            String path =
+                    "/v1/keyspaces/" + name + "?quota_bytes=" + limits.get().keyspaceQuotaBytes() + "&requests_per_s="
+                            + limits.get().keyspaceRequestsPerS();
+            stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
+        }
+        stores.ask(post(backup, new byte[0]));
+    }
+
+    void add(byte[] row) throws InterruptedException {
+        if (new EtcdRow(row).isKey()) {
+            write(row);
+        } else {
+            lastRows.add(row);
+        }
+    }
+
+    /** Sends the keys that were added. */
+    void flush() throws InterruptedException {
+        if (body.size() > 0) {
+            stores.ask(post(backup, body.toByteArray()));
+            body.reset();
+        }
+    }
+
+    /** Starts the leases, and opens the keyspace to clients. */
+    void finish() throws InterruptedException {
+        for (byte[] row : lastRows.isEmpty() ? List.of(EMPTY_KEYSPACE) : lastRows) {
+            write(row);
+        }
+        flush();
+    }
+
+    private void write(byte[] row) throws InterruptedException {
+        if (body.size() + row.length > BODY_BYTES) {
+            flush();
+        }
+        body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.length).array());
+        body.writeBytes(row);
+    }
+
+    private Call post(String query, byte[] rows) {
+        return new Call(
+                "POST",
+                "/v1/keyspaces/" + name + "/rows?backup=" + query,
+                Map.of("Content-Type", "application/octet-stream"),
+                rows.length == 0 ? Optional.empty() : Optional.of(rows));
+    }
+}

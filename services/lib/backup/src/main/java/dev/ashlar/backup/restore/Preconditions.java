@@ -1,0 +1,105 @@
+package dev.ashlar.backup.restore;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Paths;
+
+/** What a restore checks before its first write. A failed check is a {@link RefusedException}. */
+final class Preconditions {
+    private Preconditions() {}
+
+    /** Keys that expire do not count: they are registrations of clients that arrived before the restore. */
+    static void requireNoKeys(ApiClient stores) throws InterruptedException {
+        String query = "?keys_only=true";
+        while (true) {
+            JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + query)));
+            for (JsonValue item : page.path("items")) {
+                if (!item.has("expires_in_ms")) {
+                    throw new RefusedException("the cluster holds keys ("
+                            + item.path("key").asText()
+                            + ", for example); nothing was changed. Restore into an empty cluster, or write the keys"
+                            + " that are missing with `ashlar restore --resume`.");
+                }
+            }
+            if (!page.path("cursor").isText()) {
+                return;
+            }
+            query = "?keys_only=true&cursor="
+                    + Paths.encoded(page.path("cursor").asText());
+        }
+    }
+
+    /**
+     * Checks that the keys of both APIs survive the cluster's number of shards. With one shard {@code /v1/kv} and the
+     * keyspace {@code default} have the same keys; with more they have their own.
+     *
+     * @param maySeparate whether the user accepts that shared keys become separate ones
+     * @return whether shared keys become separate ones
+     */
+    static boolean requireFittingShards(ApiClient stores, Path file, Contents backup, boolean maySeparate)
+            throws IOException, InterruptedException {
+        boolean hasSeparateKeys = backup.header().shards() > 1 && backup.keysOfDefault() > 0 && backup.keys() > 0;
+        if (!backup.sharesKeys() && !hasSeparateKeys) {
+            return false;
+        }
+        int shards =
+                JsonValue.of(stores.ask(Call.get("/v1/cluster"))).path("shards").size();
+        if (shards == 0) {
+            throw new IOException("the cluster has no shards yet; nothing was changed");
+        }
+        if (hasSeparateKeys && shards == 1) {
+            requireNoKeyTwice(file, backup);
+        }
+        boolean separates = backup.sharesKeys() && shards > 1;
+        if (separates && !maySeparate) {
+            throw new RefusedException("in the backup /v1/kv and etcd's keyspace default share their keys, which needs"
+                    + " one shard, and this cluster has " + shards + " shards; nothing was changed. Restore into a"
+                    + " cluster with one shard, or accept that each API has its own keys from now on with"
+                    + " --separate-apis (in a Job: ASHLAR_SEPARATE_APIS=true).");
+        }
+        return separates;
+    }
+
+    /** Memory: the names of the keys of {@code default}, with a hash of each value. */
+    private static void requireNoKeyTwice(Path file, Contents backup) throws IOException {
+        Map<String, ByteBuffer> etcdKeys = new HashMap<>();
+        Contents.read(file, (item, keyspace) -> {
+            EtcdRow row = new EtcdRow(item.value());
+            Optional<String> name = item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey()
+                    ? row.name()
+                    : Optional.empty();
+            if (name.isPresent()) {
+                etcdKeys.put(name.get(), hash(row.value()));
+            }
+        });
+        Contents.read(file, (item, keyspace) -> {
+            ByteBuffer other = item.isOfKeyspace() ? null : etcdKeys.get(item.key());
+            if (other != null && !other.equals(hash(item.value()))) {
+                throw new RefusedException("the backup has " + backup.header().shards() + " shards, and the key "
+                        + item.key() + " has one value in /v1/kv and another in etcd's keyspace default. With one shard"
+                        + " both APIs share their keys, so one value would be lost; nothing was changed. Restore into a"
+                        + " cluster with more than one shard.");
+            }
+        });
+    }
+
+    private static ByteBuffer hash(byte[] value) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(value));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package dev.ashlar.backup.restore;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.function.Consumer;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.restore.KeyspaceWriter.Check;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.backup.BackupItem;
+
+/**
+ * The restore of a verified backup into a cluster.
+ *
+ * <ol>
+ *   <li>{@link #check} that the cluster is empty, and accepts the keyspaces and the shards of the backup.
+ *   <li>{@link #begin}: close the keyspaces to clients, and raise the revisions above those of the backup.
+ *   <li>{@link #write} the keys of {@code /v1/kv}, then those of the keyspaces. At the end start all leases and open
+ *       the keyspaces.
+ * </ol>
+ *
+ * <p>Nothing is overwritten, so an interrupted restore can be resumed. A failed request is an {@code AshlarException}.
+ */
+public final class Restore {
+    /**
+     * @param resumes whether the cluster may have keys: of an interrupted restore, or because only some are missing
+     * @param separatesApis whether keys that both APIs share may be restored into a cluster with several shards
+     * @param timeout how long a key is retried while its shard is unavailable
+     */
+    public record Options(boolean resumes, boolean separatesApis, Duration timeout) {}
+
+    /**
+     * @param created keys of {@code /v1/kv} that were created
+     * @param present keys of {@code /v1/kv} that the cluster had
+     * @param etcdKeys keys of the keyspaces that were restored
+     * @param conflicts what was not restored because the cluster has other data in its place, which was kept
+     */
+    public record Result(long created, long present, long etcdKeys, List<String> conflicts) {}
+
+    private final ApiClient stores;
+    private final Path file;
+    private final Contents backup;
+    private final Options options;
+    private final Consumer<String> notes;
+    /** The keyspaces to restore; {@code default} is the first. */
+    private final SequencedMap<String, KeyspaceWriter> keyspaces = new LinkedHashMap<>();
+
+    private final List<String> conflicts = new ArrayList<>();
+    /** Keys of {@code /v1/kv} that are left out. */
+    private final Set<String> skipped = new HashSet<>();
+
+    /** @param notes receives what the user should know about a restore that succeeds */
+    public Restore(ApiClient stores, Path file, Contents backup, Options options, Consumer<String> notes) {
+        this.stores = stores;
+        this.file = file;
+        this.backup = backup;
+        this.options = options;
+        this.notes = notes;
+    }
+
+    /** Leaves a key of {@code /v1/kv} out. */
+    public void skip(String key) {
+        skipped.add(key);
+    }
+
+    /**
+     * Checks the cluster, and changes nothing.
+     *
+     * @return why the cluster does not accept the backup yet, as before it is finalized; empty if the restore can begin
+     * @throws RefusedException if waiting does not help
+     */
+    public Optional<String> check() throws IOException, InterruptedException {
+        keyspaces.clear();
+        conflicts.clear();
+        if (isOfWholeCluster() && !options.resumes()) {
+            Preconditions.requireNoKeys(stores);
+        }
+        boolean separates = Preconditions.requireFittingShards(stores, file, backup, options.separatesApis());
+        for (var entry : writers().entrySet()) {
+            String name = entry.getKey();
+            switch (entry.getValue().check(isOfWholeCluster() || options.resumes())) {
+                case Check.Accepted _ -> keyspaces.put(name, entry.getValue());
+                case Check.NotYet(String why) -> {
+                    return Optional.of(refusal(name, why));
+                }
+                case Check.InUse(String why) -> leaveAlone(name, why);
+            }
+        }
+        if (backup.sharesKeys() && (separates || !keyspaces.containsKey(Contents.DEFAULT))) {
+            skipLeasedKeys();
+        }
+        if (separates && backup.keysOfDefault() == 0) {
+            notes.accept("with several shards the keyspace default begins empty, since no client of etcd's API had"
+                    + " written to it. All keys are in /v1/kv");
+        }
+        return Optional.empty();
+    }
+
+    /** The first writes. After them clients of etcd's API are refused until {@link #write} ends. */
+    public void begin() throws InterruptedException {
+        for (KeyspaceWriter keyspace : keyspaces.values()) {
+            keyspace.begin();
+        }
+        if (isOfWholeCluster() && !options.resumes()) {
+            raiseRevisions();
+        }
+    }
+
+    /** Writes all keys, and opens the keyspaces to clients. */
+    public Result write(Progress progress) throws IOException, InterruptedException {
+        try (KeyWriter keys = new KeyWriter(stores, options.timeout(), progress)) {
+            // A row of default adds etcd's revisions and lease to a shared key, so the keys of /v1/kv come first.
+            Contents.read(file, (item, keyspace) -> {
+                if (!item.isOfKeyspace() && !skipped.contains(item.key())) {
+                    keys.add(item);
+                }
+            });
+            keys.finish();
+            keys.conflicts().ifPresent(conflicts::addFirst);
+            writeKeyspaces(progress);
+            progress.done();
+            long etcdKeys = backup.keyspaces().stream()
+                    .filter(keyspace -> keyspaces.containsKey(keyspace.name()))
+                    .mapToLong(Contents.Keyspace::keys)
+                    .sum();
+            // In a cluster that was empty, an equal key is from a request whose response was lost.
+            long present = options.resumes() ? keys.equal() : 0;
+            return new Result(keys.created() + keys.equal() - present, present, etcdKeys, List.copyOf(conflicts));
+        }
+    }
+
+    private void writeKeyspaces(Progress progress) throws IOException, InterruptedException {
+        if (keyspaces.isEmpty()) {
+            return;
+        }
+        Contents.read(file, (item, keyspace) -> {
+            if (item.isOfKeyspace() && !item.beginsKeyspace() && keyspaces.containsKey(keyspace)) {
+                keyspaces.get(keyspace).add(item.value());
+                progress.add(0, item.payloadBytes());
+            } else if (item.beginsKeyspace()) {
+                flushKeyspaces();
+            }
+        });
+        flushKeyspaces();
+        // A store makes no backup while default is being restored, so default ends last.
+        for (KeyspaceWriter keyspace : keyspaces.sequencedValues().reversed()) {
+            keyspace.finish();
+        }
+    }
+
+    private void flushKeyspaces() throws InterruptedException {
+        for (KeyspaceWriter keyspace : keyspaces.values()) {
+            keyspace.flush();
+        }
+    }
+
+    private boolean isOfWholeCluster() {
+        return !backup.isSnapshotOfNamedKeyspace();
+    }
+
+    private SequencedMap<String, KeyspaceWriter> writers() {
+        SequencedMap<String, KeyspaceWriter> writers = new LinkedHashMap<>();
+        if (isOfWholeCluster() && !backup.keyspaces().isEmpty()) {
+            writers.put(Contents.DEFAULT, writer(Contents.DEFAULT, Optional.empty()));
+        }
+        for (Contents.Keyspace keyspace : backup.keyspaces()) {
+            writers.put(keyspace.name(), writer(keyspace.name(), keyspace.limits()));
+        }
+        return writers;
+    }
+
+    private KeyspaceWriter writer(String name, Optional<BackupItem> limits) {
+        return new KeyspaceWriter(stores, backup.header(), name, limits);
+    }
+
+    /** A keyspace is in use. Only the missing keys of {@code /v1/kv} can be restored beside it. */
+    private void leaveAlone(String name, String why) {
+        if (!options.resumes() || !isOfWholeCluster()) {
+            throw new RefusedException(refusal(name, why));
+        }
+        boolean hasOwnKeys = !(name.equals(Contents.DEFAULT) && backup.sharesKeys())
+                && backup.keyspaces().stream().anyMatch(saved -> saved.name().equals(name) && saved.keys() > 0);
+        if (hasOwnKeys) {
+            conflicts.add("the keyspace " + name + " has other data, and got none of its keys");
+        }
+    }
+
+    private static String refusal(String keyspace, String why) {
+        return "the backup has the keyspace " + keyspace
+                + " of etcd's API, which this cluster does not take. Nothing was sent: " + why;
+    }
+
+    /** Through {@code /v1/kv} alone these keys would come back without their leases, and never expire. */
+    private void skipLeasedKeys() throws IOException {
+        Set<String> leased = new HashSet<>();
+        Contents.read(file, (item, keyspace) -> {
+            EtcdRow row = new EtcdRow(item.value());
+            if (item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey() && row.lease() != 0) {
+                row.name().ifPresent(leased::add);
+            }
+        });
+        if (skipped.addAll(leased)) {
+            notes.accept("keys with a lease are not written to /v1/kv, where they would outlive it: " + leased.size());
+        }
+    }
+
+    /** ETags and fencing tokens of the lost cluster must not repeat. A cluster that is not finalized cannot do that. */
+    private void raiseRevisions() throws InterruptedException {
+        Answer response = stores.send(
+                new Call("POST", "/v1/revision?above=" + backup.restoredAbove(), Map.of(), Optional.empty()));
+        if (response.status() == 429 || response.status() >= 500) {
+            throw Problem.of(response);
+        }
+        if (!response.ok()) {
+            notes.accept("revisions (ETags) and fencing tokens begin anew, so clients must read again before they"
+                    + " compare: " + Problem.of(response).getMessage());
+        }
+    }
+}

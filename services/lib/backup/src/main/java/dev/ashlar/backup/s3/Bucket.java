@@ -1,0 +1,176 @@
+package dev.ashlar.backup.s3;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.ResponseTransformer;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+import dev.ashlar.backup.file.StoredBackup;
+
+/** The backups in one folder of a bucket. The SDK retries failed requests; what remains is an {@link IOException}. */
+public final class Bucket implements AutoCloseable {
+    private static final Duration STALL = Duration.ofSeconds(60);
+    /** Covers the header of a backup, which has its time. */
+    private static final String HEADER_RANGE = "bytes=0-1023";
+
+    private static final int NOT_FOUND = 404;
+
+    private final S3Client s3;
+    private final S3Location location;
+
+    private Bucket(S3Client s3, S3Location location) {
+        this.s3 = s3;
+        this.location = location;
+    }
+
+    /** Opens the folder of a location. Sends no request. */
+    public static Bucket open(S3Location location, Map<String, String> environment) throws IOException {
+        return open(location, environment, STALL);
+    }
+
+    static Bucket open(S3Location location, Map<String, String> environment, Duration stall) throws IOException {
+        try {
+            return new Bucket(S3Clients.of(location, environment, stall), location);
+        } catch (SdkException | IllegalArgumentException | IllegalStateException wrong) {
+            throw new IOException("the settings of S3 cannot be used: " + wrong.getMessage(), wrong);
+        }
+    }
+
+    /** The address of a backup, for messages. */
+    public String address(String name) {
+        return location.address(name);
+    }
+
+    /** All objects whose names end in {@code .backup}, newest first. */
+    public List<StoredBackup> list() throws IOException {
+        List<S3Object> objects = call("", () -> s3
+                .listObjectsV2Paginator(request -> request.bucket(location.bucket())
+                        .prefix(location.folder())
+                        .delimiter("/"))
+                .contents()
+                .stream()
+                .filter(object -> object.key().endsWith(StoredBackup.SUFFIX))
+                .toList());
+        List<StoredBackup> backups = new ArrayList<>();
+        for (S3Object object : objects) {
+            String name = object.key().substring(location.folder().length());
+            backups.add(StoredBackup.of(
+                    name,
+                    call(name, () -> header(object)),
+                    object.lastModified().toEpochMilli()));
+        }
+        backups.sort(StoredBackup.NEWEST_FIRST);
+        return backups;
+    }
+
+    /** The first bytes of an object; none if it is empty or archived, as in Glacier. */
+    private InputStream header(S3Object object) {
+        try {
+            return new ByteArrayInputStream(
+                    object.size() == 0
+                            ? new byte[0]
+                            : s3.getObjectAsBytes(request -> request.bucket(location.bucket())
+                                            .key(object.key())
+                                            .range(HEADER_RANGE))
+                                    .asByteArray());
+        } catch (S3Exception refused) {
+            if (refused.awsErrorDetails() != null
+                    && "InvalidObjectState".equals(refused.awsErrorDetails().errorCode())) {
+                return InputStream.nullInputStream();
+            }
+            throw refused;
+        }
+    }
+
+    public boolean exists(String name) throws IOException {
+        try {
+            s3.headObject(request -> request.bucket(location.bucket()).key(location.folder() + name));
+            return true;
+        } catch (SdkException failed) {
+            if (failed instanceof S3Exception refused && refused.statusCode() == NOT_FOUND) {
+                return false;
+            }
+            throw failure(address(name), failed);
+        }
+    }
+
+    /** Begins a new object, which exists only after {@link Upload#complete}. */
+    public Upload upload(String name) throws IOException {
+        return new Upload(s3, location.bucket(), location.folder() + name, address(name));
+    }
+
+    /** Copies a file into the folder, under its own name. */
+    public void put(Path file) throws IOException {
+        try (Upload upload = upload(file.getFileName().toString())) {
+            Files.copy(file, upload);
+            upload.complete();
+        }
+    }
+
+    /** Copies an object into a file. A download that fails leaves no file. */
+    public void get(String name, Path file) throws IOException {
+        Path part = file.resolveSibling(file.getFileName() + ".part");
+        try {
+            Files.deleteIfExists(part);
+            call(
+                    name,
+                    () -> s3.getObject(
+                            request -> request.bucket(location.bucket()).key(location.folder() + name),
+                            ResponseTransformer.toFile(part)));
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    public void delete(String name) throws IOException {
+        call(
+                name,
+                () -> s3.deleteObject(
+                        request -> request.bucket(location.bucket()).key(location.folder() + name)));
+    }
+
+    @Override
+    public void close() {
+        s3.close();
+    }
+
+    private <T> T call(String name, Supplier<T> request) throws IOException {
+        try {
+            return request.get();
+        } catch (SdkException failed) {
+            throw failure(address(name), failed);
+        }
+    }
+
+    static IOException failure(String address, SdkException failed) {
+        if (!(failed instanceof S3Exception refused) || refused.awsErrorDetails() == null) {
+            return new IOException(address + ": " + failed.getMessage(), failed);
+        }
+        var details = refused.awsErrorDetails();
+        String region = details.sdkHttpResponse() == null
+                ? ""
+                : details.sdkHttpResponse()
+                        .firstMatchingHeader("x-amz-bucket-region")
+                        .map(name -> " (the region of the bucket is " + name + ")")
+                        .orElse("");
+        return new IOException(
+                address + ": status " + refused.statusCode()
+                        + (details.errorCode() == null ? "" : ", " + details.errorCode())
+                        + (details.errorMessage() == null ? "" : ": " + details.errorMessage()) + region,
+                failed);
+    }
+}

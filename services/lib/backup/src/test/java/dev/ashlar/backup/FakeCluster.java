@@ -1,0 +1,185 @@
+package dev.ashlar.backup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+
+import dev.ashlar.client.http.JsonValue;
+
+/** A simulated store with the routes that a restore uses. It keeps keys, and can be unavailable or refuse writes. */
+public final class FakeCluster implements AutoCloseable {
+    public final Map<String, String> keys = new ConcurrentSkipListMap<>();
+    /** Content type and ttl of each key that came in a batch. */
+    public final Map<String, String> forms = new ConcurrentHashMap<>();
+
+    public final Set<String> expiring = ConcurrentHashMap.newKeySet();
+    public final Set<String> keyspacesInUse = ConcurrentHashMap.newKeySet();
+    /** Every request that changes something, as "batch" or "team: key lease revision". */
+    public final List<String> writes = new CopyOnWriteArrayList<>();
+
+    /** Number of requests that still get 503. */
+    public final AtomicInteger unavailable = new AtomicInteger();
+    /** Number of checks of a keyspace that are still refused as before the cluster is finalized. */
+    public final AtomicInteger notFinalized = new AtomicInteger();
+
+    /** Keys that get 503 in the next batch. */
+    public final Set<String> unavailableOnce = ConcurrentHashMap.newKeySet();
+
+    public volatile boolean everyOtherIsServed;
+    public volatile int refusesPutsFrom = Integer.MAX_VALUE;
+    public volatile int shards = 1;
+
+    private final AtomicInteger puts = new AtomicInteger();
+    private final AtomicInteger requests = new AtomicInteger();
+    private final HttpServer server;
+
+    private record Response(int status, String body) {}
+
+    public FakeCluster() {
+        try {
+            server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.createContext("/", this::serve);
+        server.start();
+    }
+
+    public String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+
+    private void serve(HttpExchange exchange) throws IOException {
+        byte[] sent = exchange.getRequestBody().readAllBytes();
+        boolean served = everyOtherIsServed && requests.incrementAndGet() % 2 == 0;
+        Response response = !served && unavailable.getAndDecrement() > 0
+                ? problem(503, "no_leader", "electing")
+                : respond(exchange, sent);
+        byte[] body = response.body.getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().set("Ashlar-Revision", "1");
+        exchange.getResponseHeaders().set("Content-Type", "text/plain");
+        exchange.sendResponseHeaders(response.status, body.length == 0 ? -1 : body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
+    private Response respond(HttpExchange exchange, byte[] sent) throws IOException {
+        String path = exchange.getRequestURI().getPath();
+        String query = String.valueOf(exchange.getRequestURI().getQuery());
+        return switch (path) {
+            case "/v1/kv" -> page(query);
+            case "/v1/cluster" -> new Response(200, JsonValue.line(Map.of("shards", Collections.nCopies(shards, 0))));
+            case "/v1/batch" -> batch(sent);
+            case "/v1/revision" -> written("revision");
+            default ->
+                path.startsWith("/v1/keyspaces/")
+                        ? keyspace(path.split("/", -1), query, sent)
+                        : key(exchange, path.substring("/v1/kv/".length()), sent);
+        };
+    }
+
+    /** One key a page, so that a client has to follow the cursor. */
+    private Response page(String query) {
+        String after = query.contains("cursor=") ? query.substring(query.indexOf("cursor=") + 7) : "";
+        String key = keys.keySet().stream()
+                .filter(each -> each.compareTo(after) > 0)
+                .findFirst()
+                .orElse(null);
+        List<?> items = key == null
+                ? List.of()
+                : List.of(JsonValue.object("key", key, "expires_in_ms", expiring.contains(key) ? 1_000 : null));
+        return new Response(200, JsonValue.line(JsonValue.object("items", items, "cursor", key)));
+    }
+
+    private Response key(HttpExchange exchange, String key, byte[] sent) {
+        if (exchange.getRequestMethod().equals("PUT")) {
+            writes.add("put");
+            return new Response(put(key, sent), "");
+        }
+        if (expiring.contains(key)) {
+            exchange.getResponseHeaders().set("Ashlar-Expires-In-Ms", "1000");
+        }
+        return keys.containsKey(key) ? new Response(200, keys.get(key)) : problem(404, "not_found", "no such key");
+    }
+
+    private Response batch(byte[] request) throws IOException {
+        writes.add("batch");
+        StringJoiner results = new StringJoiner(",", "{\"items\":[", "]}");
+        for (JsonValue item : JsonValue.parse(request).path("items")) {
+            String key = item.path("key").asText();
+            forms.put(
+                    key,
+                    item.path("content_type").asText() + " " + item.path("ttl").asText("for ever"));
+            int status = unavailableOnce.remove(key)
+                    ? 503
+                    : item.path("absent").asBoolean() && keys.containsKey(key)
+                            ? 412
+                            : put(
+                                    key,
+                                    Base64.getDecoder()
+                                            .decode(item.path("value").asText()));
+            results.add("{\"status\":" + status + "}");
+        }
+        return new Response(207, results.toString());
+    }
+
+    private int put(String key, byte[] value) {
+        if (puts.incrementAndGet() >= refusesPutsFrom) {
+            return 413;
+        }
+        keys.put(key, new String(value, StandardCharsets.UTF_8));
+        return 201;
+    }
+
+    private Response keyspace(String[] path, String query, byte[] sent) {
+        String name = path[3];
+        if (path.length == 4) {
+            return written(name + ": create " + query);
+        }
+        if (notFinalized.getAndDecrement() > 0) {
+            return problem(409, "conflict", "finalize first");
+        }
+        if (keyspacesInUse.contains(name)) {
+            return problem(409, "conflict", "the keyspace has other data");
+        }
+        if (query.contains("check=true")) {
+            return new Response(204, "");
+        }
+        StringJoiner rows = new StringJoiner(" ", name + ": ", "").setEmptyValue(name + ": begin");
+        for (ByteBuffer left = ByteBuffer.wrap(sent); left.hasRemaining(); ) {
+            byte[] row = new byte[left.getInt()];
+            left.get(row);
+            rows.add(List.of("key", "auth", "lease", "revision").get((row[0] >> 3) - 1));
+        }
+        return written(rows.toString());
+    }
+
+    private Response written(String what) {
+        writes.add(what);
+        return new Response(204, "");
+    }
+
+    private static Response problem(int status, String code, String detail) {
+        return new Response(status, JsonValue.line(Map.of("code", code, "detail", detail)));
+    }
+}

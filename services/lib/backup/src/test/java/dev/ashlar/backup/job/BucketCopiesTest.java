@@ -1,0 +1,75 @@
+package dev.ashlar.backup.job;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.backup.FakeS3;
+import dev.ashlar.backup.s3.Bucket;
+
+import static dev.ashlar.backup.Samples.backup;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class BucketCopiesTest {
+    @AutoClose
+    private final FakeS3 s3 = new FakeS3();
+
+    @TempDir
+    private Path volume;
+
+    @Test
+    void bucketKeepsItsOwnNumberOfTheNewestBackups() throws IOException {
+        update(3, 1, 2);
+        assertThat(names()).containsExactly("ashlar-1.backup", "ashlar-2.backup");
+
+        update(3, 3, 4);
+
+        assertThat(names()).containsExactly("ashlar-2.backup", "ashlar-3.backup", "ashlar-4.backup");
+        assertThat(s3.objects.get("team a/ashlar-4.backup")).isEqualTo(backup(4));
+    }
+
+    /** A volume with fewer or older files than the bucket takes nothing away from it. */
+    @Test
+    void lostVolumeCostsNoCopy() throws IOException {
+        update(30, 1, 2);
+        Files.delete(volume.resolve("ashlar-1.backup"));
+        Files.delete(volume.resolve("ashlar-2.backup"));
+
+        update(30, 3);
+
+        assertThat(names()).containsExactly("ashlar-1.backup", "ashlar-2.backup", "ashlar-3.backup");
+    }
+
+    /** Regression: letters sort above digits, so a backup with a chosen name stayed the newest for good. */
+    @Test
+    void aNamedBackupAgesLikeTheOthersAndOtherNamesAreLeftAlone() throws IOException {
+        Files.write(volume.resolve("ashlar-before-upgrade.backup"), backup(1));
+        s3.objects.put("team a/kept.backup", backup(0));
+        update(2, 2);
+        assertThat(names()).containsExactly("ashlar-2.backup", "ashlar-before-upgrade.backup", "kept.backup");
+
+        update(2, 3);
+
+        assertThat(names()).containsExactly("ashlar-2.backup", "ashlar-3.backup", "kept.backup");
+    }
+
+    private void update(int keep, int... times) throws IOException {
+        for (int time : times) {
+            Files.write(volume.resolve("ashlar-" + time + ".backup"), backup(time));
+        }
+        try (Bucket bucket = new JobSettings(s3.settings()).bucket().orElseThrow()) {
+            BucketCopies.update(volume, bucket, keep);
+        }
+    }
+
+    private List<String> names() {
+        return s3.objects.keySet().stream()
+                .map(key -> key.substring("team a/".length()))
+                .toList();
+    }
+}

@@ -1,0 +1,188 @@
+package dev.ashlar.backup.restore;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.backup.FakeCluster;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.Endpoints;
+import dev.ashlar.common.backup.BackupItem;
+
+import static dev.ashlar.backup.Samples.backup;
+import static dev.ashlar.backup.Samples.item;
+import static dev.ashlar.backup.Samples.keyRow;
+import static dev.ashlar.backup.Samples.leaseRow;
+import static dev.ashlar.backup.Samples.revisionRow;
+import static dev.ashlar.backup.Samples.silent;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class RestoreTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Restore.Options PLAIN = new Restore.Options(false, false, TIMEOUT);
+    private static final Restore.Options RESUME = new Restore.Options(true, false, TIMEOUT);
+    private static final Restore.Options SEPARATE = new Restore.Options(false, true, TIMEOUT);
+
+    /** Keys that both APIs share, in the order of a compact backup; {@code leader} has a lease. */
+    private static final BackupItem[] SHARED = {
+        item("config", "1"),
+        keyRow("config", "1", 0),
+        item("leader", "n1"),
+        keyRow("leader", "n1", -7),
+        leaseRow(-7, 5),
+        revisionRow(9)
+    };
+
+    @AutoClose
+    private final FakeCluster cluster = new FakeCluster();
+
+    private final List<String> notes = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    /** Regression: the leases of default ran while later keyspaces were restored, and those were open to clients. */
+    @Test
+    void allKeyspacesCloseFirstAndTheirLeasesBeginLast() throws Exception {
+        List<BackupItem> items = new ArrayList<>(List.of(SHARED));
+        for (String name : List.of("a", "b")) {
+            items.addAll(List.of(BackupItem.keyspace(name, 5, 6), keyRow("k", "v", 3), leaseRow(3, 5), revisionRow(2)));
+        }
+
+        Restore.Result result = restore(backup(items.toArray(BackupItem[]::new)), PLAIN);
+
+        assertThat(result).isEqualTo(new Restore.Result(2, 0, 4, List.of()));
+        assertThat(cluster.writes)
+                .containsExactly(
+                        "default: begin",
+                        "a: create quota_bytes=5&requests_per_s=6",
+                        "a: begin",
+                        "b: create quota_bytes=5&requests_per_s=6",
+                        "b: begin",
+                        "revision",
+                        "batch",
+                        "default: key key",
+                        "a: key",
+                        "b: key",
+                        "b: lease revision",
+                        "a: lease revision",
+                        "default: lease revision");
+    }
+
+    @Test
+    void largeKeyspacesGoInRequestsOfBoundedSize() throws Exception {
+        BackupItem large = keyRow("k", "x".repeat(300_000), 0);
+
+        restore(backup(BackupItem.keyspace("a", 0, 0), large, large, revisionRow(2)), PLAIN);
+
+        assertThat(cluster.writes).endsWith("a: key", "a: key", "a: revision", "default: revision");
+    }
+
+    @Test
+    void sharedKeysAreNotSplitOverSeveralShardsUnlessAsked() throws Exception {
+        cluster.shards = 3;
+        assertThatThrownBy(() -> restore(backup(SHARED), PLAIN))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContainingAll("3 shards", "nothing was changed", "--separate-apis");
+        assertThat(cluster.writes).isEmpty();
+
+        restore(backup(SHARED), SEPARATE);
+
+        assertThat(cluster.keys).as("the leased key would never expire here").containsOnlyKeys("config");
+        assertThat(cluster.writes).contains("default: key key");
+        assertThat(notes).singleElement().asString().contains("keys with a lease");
+    }
+
+    @Test
+    void aKeyspaceThatWasOnlyReadIsSaidToBeEmptyWithSeveralShards() throws Exception {
+        cluster.shards = 3;
+        byte[] backup = backup(item("routes/a", "1"), revisionRow(2));
+        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("3 shards");
+
+        restore(backup, SEPARATE);
+
+        assertThat(notes).singleElement().asString().contains("default begins empty");
+    }
+
+    @Test
+    void separateKeysMergeIntoOneShardUnlessAValueWouldBeLost() throws Exception {
+        assertThatThrownBy(() -> restore(backup(1, 3, item("a", "1"), keyRow("a", "2", 0), revisionRow(2)), PLAIN))
+                .hasMessageContainingAll("the key a", "one value would be lost");
+        assertThat(cluster.writes).isEmpty();
+
+        byte[] fitting = backup(1, 3, item("a", "1"), keyRow("a", "1", 0), keyRow("b", "2", 0), revisionRow(2));
+
+        assertThat(restore(fitting, PLAIN)).isEqualTo(new Restore.Result(1, 0, 2, List.of()));
+    }
+
+    @Test
+    void aDeletedKeyComesBackBesideAKeyspaceInUse() throws Exception {
+        cluster.keyspacesInUse.add("default");
+        cluster.keys.put("other", "x");
+
+        assertThat(restore(backup(SHARED), RESUME)).isEqualTo(new Restore.Result(1, 0, 0, List.of()));
+
+        assertThat(cluster.keys).containsOnlyKeys("config", "other");
+        assertThat(cluster.writes).containsExactly("batch");
+    }
+
+    @Test
+    void keysOfAKeyspaceInUseAreReportedAsNotRestored() throws Exception {
+        cluster.keyspacesInUse.add("a");
+        byte[] backup = backup(item("k", "1"), BackupItem.keyspace("a", 0, 0), keyRow("k", "v", 0), revisionRow(2));
+        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContainingAll("keyspace a", "Nothing was sent");
+        assertThat(cluster.writes).isEmpty();
+
+        assertThat(restore(backup, RESUME).conflicts())
+                .singleElement()
+                .asString()
+                .contains("keyspace a");
+    }
+
+    @Test
+    void aChangedKeyStaysAndDoesNotStopTheRest() throws Exception {
+        cluster.keys.put("config", "changed");
+
+        Restore.Result result = restore(backup(SHARED), RESUME);
+
+        assertThat(result.conflicts()).singleElement().asString().contains("the key config");
+        assertThat(cluster.keys).isEqualTo(Map.of("config", "changed", "leader", "n1"));
+        assertThat(cluster.writes).as("the keyspace is opened again").endsWith("default: lease revision");
+    }
+
+    @Test
+    void expiringKeysOfEarlyClientsDoNotBlockButALastingOneDoes() throws Exception {
+        cluster.keys.putAll(Map.of("members/1", "new", "members/2", "up", "z", "lasting"));
+        cluster.expiring.addAll(List.of("members/1", "members/2"));
+        byte[] backup = backup(item("config", "1"), item("members/1", "old", 5_000));
+        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("holds keys (z");
+
+        cluster.keys.remove("z");
+
+        assertThat(restore(backup, PLAIN).conflicts()).isEmpty();
+        assertThat(cluster.keys).isEqualTo(Map.of("config", "1", "members/1", "new", "members/2", "up"));
+    }
+
+    private Restore.Result restore(byte[] backup, Restore.Options options) throws IOException, InterruptedException {
+        Path file = Files.write(directory.resolve("a.backup"), backup);
+        try (ApiClient stores = ApiClient.patient(
+                new Connection(Endpoints.parse(cluster.url()), Optional.empty(), Optional.empty(), TIMEOUT))) {
+            Restore restore = new Restore(stores, file, Contents.verify(file, silent()), options, notes::add);
+            assertThat(restore.check()).isEmpty();
+            restore.begin();
+            return restore.write(silent());
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package dev.ashlar.node.job;
+
+import java.util.Set;
+
+/**
+ * The commands {@code gate}, {@code watch} and {@code verify}, which the manifests of earlier versions run around a
+ * sync. They succeed without doing anything, since each process waits by itself until it may stop ({@link
+ * dev.ashlar.node.stop.SafeStop}).
+ */
+public final class RetiredJobs {
+    private static final Set<String> COMMANDS = Set.of("gate", "watch", "verify");
+
+    private RetiredJobs() {}
+
+    /** Whether the arguments of the process name such a command. */
+    public static boolean isAsked(String... args) {
+        return args.length > 0 && COMMANDS.contains(args[0]);
+    }
+
+    /** Returns the exit code of the process. */
+    public static int run(String... args) {
+        System.out.println(String.join(" ", args) + ": nothing to do. Pods wait by themselves until they may stop;"
+                + " remove these Jobs from the manifests");
+        return 0;
+    }
+}
