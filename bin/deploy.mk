@@ -42,7 +42,7 @@ ifneq ($(strip $(shell cat $(NATIVE_STAMP) 2>/dev/null)),$(strip $(NATIVE_BUILD_
 $(NATIVE_STAMP): FORCE
 endif
 endif
-NATIVE_MODULES := store coordinator $(patsubst services/%/pom.xml,%,$(wildcard services/lib/*/pom.xml))
+NATIVE_MODULES := store coordinator $(filter-out lib/client,$(patsubst services/%/pom.xml,%,$(wildcard services/lib/*/pom.xml)))
 NATIVE_SOURCES := pom.xml $(NATIVE_MODULES:%=services/%/pom.xml) $(shell find $(NATIVE_MODULES:%=services/%/src/main) -type f)
 ROCKSDB_LIBRARY := $(if $(filter aarch64 arm64,$(shell uname -m)),librocksdbjni-linux-aarch64.so,librocksdbjni-linux64.so)
 NATIVE_LIBRARIES := services/store/target/$(ROCKSDB_LIBRARY) services/coordinator/target/$(ROCKSDB_LIBRARY)
@@ -91,7 +91,7 @@ publish: chart images
 
 # The command line has a stamp of its own: a change there builds no service again.
 NATIVE_CLI := services/tools/cli/target/ashlar
-CLI_MODULES := services/tools/cli services/lib/backup services/lib/client services/lib/common
+CLI_MODULES := services/tools/cli services/lib/client services/lib/common
 CLI_SOURCES := pom.xml $(CLI_MODULES:%=%/pom.xml) $(shell find $(CLI_MODULES:%=%/src/main) -type f)
 $(NATIVE_CLI): $(CLI_SOURCES) bin/native | $(STAMP)
 	JAVA_HOME="$(JDK)" bin/native cli $(if $(NATIVE_LEVEL),-O$(NATIVE_LEVEL))

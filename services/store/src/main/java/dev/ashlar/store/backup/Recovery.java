@@ -194,7 +194,8 @@ public final class Recovery {
                                 + machine.appliedIndex() + ", but its log says that it went to " + furthest.index());
             }
             try (KvView view = machine.view()) {
-                ShardSummary summary = backup.shard(out -> ShardExport.write(view, shard, false, out));
+                ShardSummary summary =
+                        backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, false), out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may lack much)" : "") + ", log end "

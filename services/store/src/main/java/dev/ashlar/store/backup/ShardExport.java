@@ -2,6 +2,7 @@ package dev.ashlar.store.backup;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -31,31 +32,37 @@ public final class ShardExport {
     private ShardExport() {}
 
     /**
-     * Writes the section of a shard.
-     *
      * @param compact whether a key that both APIs share has its value once, which release 0.1.0 cannot read
+     * @param servesEtcd whether clients of etcd's API may have read the keys. Otherwise the keyspace {@code default} is left
+     *     out while they have written nothing, so that the backup fits any number of shards
      */
-    public static ShardSummary write(KvView view, int shard, boolean compact, OutputStream out) throws IOException {
+    public record Form(boolean compact, boolean servesEtcd) {}
+
+    /** Writes the section of a shard. */
+    public static ShardSummary write(KvView view, int shard, Form form, OutputStream out) throws IOException {
         KeyspaceList keyspaces = view.keyspaces();
         checkThatNoneIsRestored(view, keyspaces);
         ShardSection section = ShardSection.begin(out, shard, view.revision());
-        List<KeyspaceEntry> entries = keyspaces.getKeyspacesList().stream()
-                .filter(entry -> !entry.getName().isEmpty())
-                .toList();
-        Optional<KeyspaceEntry> shared = compact && view.isJoined(Keyspaces.DEFAULT)
-                ? entries.stream()
-                        .filter(entry -> entry.getNumber() == Keyspaces.DEFAULT)
-                        .findFirst()
-                : Optional.empty();
+        List<KeyspaceEntry> entries = new ArrayList<>();
+        Optional<KeyspaceEntry> shared = Optional.empty();
+        for (KeyspaceEntry entry : keyspaces.getKeyspacesList()) {
+            boolean isDefault = entry.getNumber() == Keyspaces.DEFAULT;
+            if (entry.getName().isEmpty() || (isDefault && !form.servesEtcd() && isUnused(view, entry))) {
+                continue;
+            }
+            if (isDefault && form.compact() && view.isJoined(Keyspaces.DEFAULT)) {
+                shared = Optional.of(entry);
+            } else {
+                entries.add(entry);
+            }
+        }
         if (shared.isPresent()) {
             writeShared(view, shared.get(), section);
         } else {
             writeItems(view, section::add);
         }
         for (KeyspaceEntry entry : entries) {
-            if (shared.isEmpty() || entry.getNumber() != Keyspaces.DEFAULT) {
-                write(view, entry, section);
-            }
+            write(view, entry, section);
         }
         return section.end();
     }
@@ -77,6 +84,13 @@ public final class ShardExport {
         }
         write(view, keyspace, section);
         return section.end();
+    }
+
+    /** Whether a keyspace has nothing to save but its revision. */
+    private static boolean isUnused(KvView view, KeyspaceEntry entry) throws IOException {
+        return entry.getQuotaBytes() == 0
+                && entry.getRequestsPerS() == 0
+                && view.keyspace(entry.getNumber(), Optional.empty()).stream().allMatch(SavedRow::hasRevision);
     }
 
     @FunctionalInterface

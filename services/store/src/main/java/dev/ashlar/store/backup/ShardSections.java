@@ -24,6 +24,7 @@ import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.http.Headers;
@@ -58,9 +59,12 @@ public class ShardSections {
     private final Membership membership;
     private final Access access;
     private final HttpClient http;
+    private final boolean servesEtcd;
 
     @Inject
-    ShardSections(Vertx vertx, Replicas replicas, Leaders leaders, Membership membership, Access access) {
+    ShardSections(
+            Vertx vertx, Replicas replicas, Leaders leaders, Membership membership, Access access, StoreConfig config) {
+        this.servesEtcd = config.etcdPort() != 0;
         this.vertx = vertx;
         this.replicas = replicas;
         this.leaders = leaders;
@@ -79,7 +83,7 @@ public class ShardSections {
                 Replica replica = replicas.of(shard);
                 if (replica != null && replica.leads()) {
                     try (KvView view = led(replica)) {
-                        backup.shard(out -> ShardExport.write(view, shard, mayCompact(compact), out));
+                        backup.shard(out -> ShardExport.write(view, shard, form(compact), out));
                     }
                 } else {
                     try (RemoteSection section = remote(shard, compact)) {
@@ -103,13 +107,13 @@ public class ShardSections {
             throw LeaderWait.noLeader(shard, "this store does not lead it");
         }
         try (KvView view = led(replica)) {
-            return ShardExport.write(view, shard, mayCompact(compact), out);
+            return ShardExport.write(view, shard, form(compact), out);
         }
     }
 
     /** While a rollback is possible, the earlier release must be able to restore every backup. */
-    private boolean mayCompact(boolean asked) {
-        return asked && replicas.format() >= COMPACT_FORMAT_MIN;
+    private ShardExport.Form form(boolean compact) {
+        return new ShardExport.Form(compact && replicas.format() >= COMPACT_FORMAT_MIN, servesEtcd);
     }
 
     private static KvView led(Replica replica) throws IOException {

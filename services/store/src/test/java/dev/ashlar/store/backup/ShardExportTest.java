@@ -49,7 +49,7 @@ class ShardExportTest {
             ByteArrayOutputStream file = new ByteArrayOutputStream();
             BackupWriter backup = new BackupWriter(file, new BackupHeader("cluster", 1, "test", 1));
             try (KvView view = shard.view()) {
-                backup.shard(out -> ShardExport.write(view, 0, false, out));
+                backup.shard(out -> ShardExport.write(view, 0, new ShardExport.Form(false, false), out));
             }
             backup.finish();
             List<BackupItem> items = new BackupReader(new ByteArrayInputStream(file.toByteArray())).next();

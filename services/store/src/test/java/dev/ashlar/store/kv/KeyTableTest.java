@@ -1,6 +1,10 @@
 package dev.ashlar.store.kv;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -14,6 +18,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.BackupReader;
+import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
@@ -39,6 +47,7 @@ import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.MvccKeyspace;
 import dev.ashlar.raft.state.RocksResources;
+import dev.ashlar.store.backup.ShardExport;
 import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.legacy.Formats1To3;
 
@@ -317,6 +326,80 @@ class KeyTableTest {
         assertThat(ofEtcd).hasSize(2).startsWith(saved);
         assertThat(keyspaceBytes()).isLessThan(2L * value.length());
         assertThat(kv.shard.history(0, 1 << 20).after(0)).hasSize(2);
+    }
+
+    @Test
+    void anEarlyClientKeepsItsKeyWithATtlAndItsHistoryBesideARestore() throws IOException {
+        String early = "e".repeat(2_000);
+        String value = "s".repeat(2_000);
+        kv.one(KvFixture.put("session", early, Precondition.NONE, 5_000));
+        long expiresAtMs = kv.shard.get("session").orElseThrow().expiresAtMs();
+        KeyValue.Builder saved = KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("key"))
+                .setValue(ByteString.copyFromUtf8(value))
+                .setCreateRevision(2)
+                .setModRevision(2);
+        Restoration.Builder part = Restoration.newBuilder().setBackup("one");
+
+        kv.etcd(command().setRestoration(part));
+        kv.one(KvFixture.put("key", value));
+        kv.etcd(command()
+                .setRestoration(part.addRows(SavedRow.newBuilder()
+                                .setKey(SavedKey.newBuilder().setKv(saved)))
+                        .addRows(SavedRow.newBuilder().setRevision(2))));
+
+        assertThat(kv.value("key")).isEqualTo(value);
+        assertThat(kv.value("session")).isEqualTo(early);
+        assertThat(kv.shard.get("session").orElseThrow().expiresAtMs()).isEqualTo(expiresAtMs);
+        assertThat(kv.shard
+                        .history(0, 1 << 20)
+                        .after(0)
+                        .getFirst()
+                        .item()
+                        .orElseThrow()
+                        .value())
+                .isEqualTo(Keys.bytes(early));
+        assertThat(kv.refusal(command().setRestoration(Restoration.newBuilder().setBackup("two"))))
+                .contains("has other data");
+    }
+
+    @Test
+    void aCompactBackupHasEachValueOnceAndTheSameItems() throws IOException {
+        kv.one(KvFixture.put("a", "x".repeat(100_000)));
+        kv.one(KvFixture.put("c", "expires", Precondition.NONE, 5_000));
+        assertThat(backup(new ShardExport.Form(false, false), new ArrayList<>()))
+                .as("etcd's API was never served")
+                .noneMatch(BackupItem::isOfKeyspace);
+        assertThat(backup(new ShardExport.Form(false, true), new ArrayList<>())).anyMatch(BackupItem::isOfKeyspace);
+        kv.etcd(command().setPut(put("b", 100_000)));
+        kv.etcd(command().setPut(put("", 1).setKey(ByteString.copyFrom(new byte[] {'b', -1}))));
+        List<Integer> sizes = new ArrayList<>();
+
+        List<BackupItem> plain = backup(new ShardExport.Form(false, false), sizes);
+        List<BackupItem> compact = backup(new ShardExport.Form(true, false), sizes);
+
+        assertThat(plain).hasSize(7);
+        assertThat(compact.stream().sorted(Comparator.comparing(BackupItem::isOfKeyspace)))
+                .usingRecursiveFieldByFieldElementComparator()
+                .isEqualTo(plain);
+        assertThat(sizes.get(0)).isGreaterThan(400_000);
+        assertThat(sizes.get(1)).isLessThan(202_000);
+    }
+
+    private List<BackupItem> backup(ShardExport.Form form, List<Integer> sizes) throws IOException {
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        BackupWriter writer = new BackupWriter(file, new BackupHeader("cluster", 1, "test", 1));
+        try (KvView view = kv.shard.view()) {
+            writer.shard(out -> ShardExport.write(view, 0, form, out));
+        }
+        writer.finish();
+        sizes.add(file.size());
+        BackupReader reader = new BackupReader(new ByteArrayInputStream(file.toByteArray()));
+        List<BackupItem> items = new ArrayList<>();
+        for (List<BackupItem> next = reader.next(); !next.isEmpty(); next = reader.next()) {
+            items.addAll(next);
+        }
+        return items;
     }
 
     @Test

@@ -145,9 +145,9 @@ public final class Contents {
         return reader.isSnapshot() && keys() == 0 && keyspaces.size() == 1 && !keyspaces.containsKey(DEFAULT);
     }
 
-    /** Revision above which the shards of a restored cluster begin. */
+    /** Revision above which the shards of a cluster begin that is restored now. */
     public long restoredAbove() {
-        return reader.restoredAbove();
+        return reader.restoredAbove(System.currentTimeMillis());
     }
 
     /** The value of {@link #RESTORE_MARK} in the backup. */

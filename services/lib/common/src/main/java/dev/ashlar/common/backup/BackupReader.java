@@ -27,6 +27,13 @@ public final class BackupReader {
     /** More revisions than a shard uses between a backup and the loss of its cluster. */
     private static final long REVISIONS_APART = 1_000_000_000_000L;
 
+    /** The beginning of 2025. */
+    private static final long CLOCK_START_MS = 1_735_689_600_000L;
+    /** More than a shard writes on average. */
+    private static final long REVISIONS_PER_MS = 50;
+
+    private static final long CLOCK_MAX = 90_000_000_000_000L;
+
     private final DigestInputStream in;
     private final BackupHeader header;
     private final List<ShardSummary> shards = new ArrayList<>();
@@ -64,13 +71,20 @@ public final class BackupReader {
         return List.copyOf(shards);
     }
 
+    /** Revision above which the shards of a cluster begin that is restored at this time. */
+    public long restoredAbove(long nowMs) {
+        return revisionAfter(
+                shards.stream().mapToLong(ShardSummary::revision).max().orElse(0), nowMs);
+    }
+
     /**
-     * Revision above which a restored cluster begins. The saved one went on after the backup, so this is the next multiple
-     * of {@value #REVISIONS_APART}, which it has not reached either.
+     * Revision at which a restore continues. The saved cluster went on after its backup, and so did any earlier restore of
+     * that backup. The revision therefore follows a clock that is faster than both, and that stays below 10^14 until 2081:
+     * clients such as APISIX keep 14 digits of a number.
      */
-    public long restoredAbove() {
-        long highest = shards.stream().mapToLong(ShardSummary::revision).max().orElse(0);
-        return revisionAfter(highest);
+    public static long revisionAfter(long saved, long nowMs) {
+        long byClock = (nowMs - CLOCK_START_MS) * REVISIONS_PER_MS;
+        return byClock > Math.max(saved, REVISIONS_APART) && byClock < CLOCK_MAX ? byClock : revisionAfter(saved);
     }
 
     /** The next multiple of {@value #REVISIONS_APART} above a saved revision. */

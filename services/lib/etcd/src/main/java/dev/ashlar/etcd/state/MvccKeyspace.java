@@ -86,7 +86,7 @@ public final class MvccKeyspace extends WritableKeyspace {
             case RESTORATION ->
                 restored(
                         request.getRestoration(),
-                        new Restore(this, sequencer).restore(request.getRestoration(), auth(), counters, nowMs));
+                        new Restore(this, sequencer).restore(request.getRestoration(), auth(), nowMs));
             case JOINING -> CompactionResponse.getDefaultInstance();
             case CREATION, DELETION, MIGRATION, REQUEST_NOT_SET ->
                 throw new IOException("a command of a newer version is in the log");

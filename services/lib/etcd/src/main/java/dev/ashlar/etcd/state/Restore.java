@@ -24,12 +24,14 @@ import dev.ashlar.etcd.proto.SavedRow;
  *       {@code --mark-compacted}.
  *   <li>{@code /v1/kv} may write a key of the backup before or after its row arrives, to give it its content type. That is
  *       one key. Until the restore ends, {@code /v1/kv} sees only the keys that it has written.
+ *   <li>Clients that came before the restore do not block it ({@link EarlyClients}). All leases begin at its end.
  * </ol>
  */
 final class Restore {
-    /** Room for the revisions that were given out after a backup, when the time of the shard lags after an outage. */
-    private static final long REVISION_GAP = 1_000_000_000L;
+    /** Distance at which a change looks for a free number. */
+    private static final int CHANGE_STRIDE = 1 << 20;
 
+    private final Keyspace keyspace;
     private final Table.Changing table;
     private final RowKeys rows;
     private final Versions versions;
@@ -38,6 +40,7 @@ final class Restore {
     private int firstRevisionChanges;
 
     Restore(Keyspace keyspace, Sequencer sequencer) {
+        this.keyspace = keyspace;
         this.table = keyspace.command;
         this.rows = keyspace.rows;
         this.versions = keyspace.versions;
@@ -51,16 +54,23 @@ final class Restore {
      *
      * @throws EtcdException when the keyspace has other data
      */
-    KeyspaceCounters restore(Restoration part, AuthRow auth, KeyspaceCounters counters, long nowMs) throws IOException {
+    KeyspaceCounters restore(Restoration part, AuthRow auth, long nowMs) throws IOException {
         List<SavedRow> saved = part.getRowsList();
         if (saved.stream().anyMatch(row -> row.getRowCase() == SavedRow.RowCase.ROW_NOT_SET)) {
             throw EtcdError.NOT_A_REQUEST.exception();
         }
-        boolean same = !part.getBackup().isEmpty() && part.getBackup().equals(counters.getBackup());
-        if (!same && (counters.getRestoring() || !new SavedRows(versions, leases, counters).isNew(auth))) {
-            throw EtcdError.HAS_KEYS.exception();
+        KeyspaceCounters found = keyspace.counters;
+        if (part.getBackup().isEmpty() || !part.getBackup().equals(found.getBackup())) {
+            if (found.getRestoring() || !auth.equals(AuthRow.getDefaultInstance())) {
+                throw EtcdError.HAS_KEYS.exception();
+            }
+            EarlyClients early = EarlyClients.of(keyspace).orElseThrow(EtcdError.HAS_KEYS::exception);
+            if (!part.getOnlyCheck()) {
+                early.beginRestore(sequencer);
+            }
         }
-        if (part.getOnlyCheck() || (same && !counters.getRestoring())) {
+        KeyspaceCounters counters = keyspace.counters;
+        if (part.getOnlyCheck() || !counters.getRestoring()) {
             return counters;
         }
         long bytes = counters.getBytes();
@@ -76,8 +86,8 @@ final class Restore {
         }
         boolean isLast = !saved.isEmpty() && saved.getLast().hasRevision();
         KeyspaceCounters.Builder next = isLast
-                ? after(saved.getLast().getRevision(), nowMs).setJoin(counters.getJoin())
-                : counters.toBuilder().setRestoring(true).setRestoredChanges(firstRevisionChanges);
+                ? end(counters, saved.getLast().getRevision(), nowMs)
+                : counters.toBuilder().setRestoredChanges(firstRevisionChanges);
         return next.setBackup(part.getBackup())
                 .setBytes(bytes)
                 .setUsed(counters.getUsed() || saved.stream().anyMatch(SavedRow::hasKey))
@@ -110,22 +120,34 @@ final class Restore {
         return change.length - before.map(KeyVersion::getBytes).orElse(0);
     }
 
-    /** The changes of the first revision are numbered anew: {@code /v1/kv} writes such changes during this restore too. */
-    private int changeNumber(SavedKey saved, Optional<KeyVersion> before) {
-        if (saved.getKv().getModRevision() != Keyspace.FIRST_REVISION) {
-            return saved.getChange();
+    /**
+     * The changes of the first revision are numbered anew: {@code /v1/kv} writes such changes during this restore too. Others
+     * keep their number, unless a change of an early client has it.
+     */
+    private int changeNumber(SavedKey saved, Optional<KeyVersion> before) throws IOException {
+        long revision = saved.getKv().getModRevision();
+        if (before.isPresent() && before.get().getModRevision() == revision) {
+            return before.get().getChange();
         }
-        return before.filter(version -> version.getModRevision() == Keyspace.FIRST_REVISION)
-                .map(KeyVersion::getChange)
-                .orElseGet(() -> firstRevisionChanges++);
+        if (revision == Keyspace.FIRST_REVISION) {
+            return firstRevisionChanges++;
+        }
+        int number = saved.getChange();
+        while (table.get(rows.change(revision, number)).isPresent()) {
+            number = (number + CHANGE_STRIDE) & Integer.MAX_VALUE;
+        }
+        return number;
     }
 
-    private KeyspaceCounters.Builder after(long savedRevision, long nowMs) {
-        // A keyspace that can be deleted may get the same backup twice, and no keyspace takes a revision each
-        // microsecond.
-        long nowMicros = nowMs * 1_000;
-        long ofNamed = nowMicros > savedRevision ? nowMicros : savedRevision + REVISION_GAP;
-        long revision = rows.keyspace() == Keyspaces.DEFAULT ? BackupReader.revisionAfter(savedRevision) : ofNamed;
-        return KeyspaceCounters.newBuilder().setRevision(revision).setCompacted(revision);
+    private KeyspaceCounters.Builder end(KeyspaceCounters counters, long savedRevision, long nowMs) throws IOException {
+        for (long lease : leases.all()) {
+            leases.renew(lease, leases.get(lease).orElseThrow().getTtlS(), nowMs);
+        }
+        long revision = BackupReader.revisionAfter(Math.max(savedRevision, counters.getRevision()), nowMs);
+        return KeyspaceCounters.newBuilder()
+                .setRevision(revision)
+                .setCompacted(revision)
+                .setJoin(counters.getJoin())
+                .setChangedBytes(counters.getChangedBytes());
     }
 }

@@ -47,7 +47,7 @@ final class SavedRows {
     }
 
     /** Whether nobody has changed the keyspace. */
-    boolean isNew(AuthRow auth) throws IOException {
+    private boolean isNew(AuthRow auth) throws IOException {
         return counters.getRevision() == Keyspace.FIRST_REVISION
                 && auth.equals(AuthRow.getDefaultInstance())
                 && leases.all().isEmpty();

@@ -142,20 +142,37 @@ class BackupsTest {
     }
 
     @Test
-    void aNamedKeyspaceLeavesAGapAlsoWhenTheTimeOfItsShardLags() throws IOException {
+    void revisionsNeverRepeatAndHaveFourteenDigitsAtMost() throws IOException {
         fill();
-        MvccKeyspace first = MvccKeyspace.open(MemoryTable.empty(), 1);
-        for (List<SavedRow> part : parts(saved)) {
-            restore(first, part, 5_000_000);
-        }
-        MvccKeyspace lagging = MvccKeyspace.open(MemoryTable.empty(), 1);
+        long nowMs = 1_800_000_000_000L;
+        MvccKeyspace first = restoredAt(saved, nowMs);
+        MvccKeyspace again = restoredAt(saved, nowMs + 60_000);
+        MvccKeyspace lagging = restoredAt(first, nowMs - 60_000);
+        MvccKeyspace in2080 = restoredAt(again, 3_470_000_000_000L);
 
-        for (List<SavedRow> part : parts(first)) {
-            restore(lagging, part, 4_000_000);
-        }
+        assertThat(again.revision() - first.revision()).as("of the same backup").isEqualTo(3_000_000);
+        assertThat(lagging.revision()).isGreaterThan(first.revision() + 1_000_000_000L);
+        assertThat(in2080.revision()).isBetween(lagging.revision(), 99_999_999_999_999L);
+    }
 
-        assertThat(first.revision()).isEqualTo(5_000_000_000L);
-        assertThat(lagging.revision()).isEqualTo(6_000_000_000L);
+    private static MvccKeyspace restoredAt(MvccKeyspace from, long nowMs) throws IOException {
+        MvccKeyspace named = MvccKeyspace.open(MemoryTable.empty(), 1);
+        for (List<SavedRow> part : parts(from)) {
+            restore(named, part, nowMs);
+        }
+        return named;
+    }
+
+    @Test
+    void leasesBeginWhenTheRestoreEnds() throws IOException {
+        fill();
+        List<SavedRow> rows = parts(saved).stream().flatMap(List::stream).toList();
+
+        restore(restored, rows.subList(0, rows.size() - 1), 1_000);
+        restore(restored, List.of(rows.getLast()), 50_000);
+
+        assertThat(restored.dueLeases(0, 59_999, 9)).isEmpty();
+        assertThat(restored.dueLeases(0, 60_000, 9)).hasSize(1);
     }
 
     @Test
@@ -214,13 +231,46 @@ class BackupsTest {
     }
 
     @Test
-    void usersAndLeasesAreDataToo() throws IOException {
+    void usersAreDataToo() throws IOException {
+        apply(
+                restored,
+                KeyspaceCommand.newBuilder()
+                        .setAuthChange(AuthChange.newBuilder()
+                                .setUserAdd(AuthUserAddRequest.newBuilder()
+                                        .setName("me")
+                                        .setHashedPassword("x"))),
+                1);
+
+        assertThatThrownBy(() -> restore(restored, List.of(), 1)).hasMessageContaining("has other data");
+    }
+
+    /** The early client has used the revisions of the backup, and has deleted one of its keys at a later one. */
+    @Test
+    void leasesAndHistoryOfEarlyClientsLeaveNoTrace() throws IOException {
         fill();
         apply(
                 restored,
                 KeyspaceCommand.newBuilder()
                         .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(9)),
                 1);
-        assertThatThrownBy(() -> restore(restored, List.of(), 1)).hasMessageContaining("has other data");
+        for (String key : List.of("a", "a", "b", "b", "member")) {
+            apply(restored, KeyspaceCommand.newBuilder().setPut(put(key, "early", 1)), 1);
+        }
+
+        for (List<SavedRow> part : parts(saved)) {
+            restore(restored, part, 1);
+        }
+
+        assertThat(restored.leaseCount(9)).isEqualTo(1);
+        assertThat(restored.bytes()).isEqualTo(restoredAt(saved, 1).bytes());
+        long revision = restored.revision();
+        apply(restored, KeyspaceCommand.newBuilder().setPut(put("a", "later", 0)), 1);
+        RangeResponse then = (RangeResponse) restored.range(RangeRequest.newBuilder()
+                        .setKey(ZERO)
+                        .setRangeEnd(ZERO)
+                        .setRevision(revision)
+                        .build())
+                .answer();
+        assertThat(then.getKvsList()).isEqualTo(all(saved).getKvsList());
     }
 }

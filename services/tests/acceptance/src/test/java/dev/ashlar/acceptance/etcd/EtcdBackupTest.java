@@ -85,7 +85,8 @@ class EtcdBackupTest {
                     .isEqualTo(base64("of the team"));
             assertThat(AshlarCli.run(target.cluster(), "keyspace", "ls").output())
                     .contains("team", "1.0 GiB", "unused");
-            assertThat(target.put(store, "later", "new")).isEqualTo(1_000_000_000_001L);
+            long later = target.put(store, "later", "new");
+            assertThat(later).isBetween(1_000_000_000_001L, 99_999_999_999_999L);
             try (Stream<JsonNode> watch = target.watch(store, 2)) {
                 assertThat(watch.skip(1)
                                 .findFirst()
@@ -93,7 +94,7 @@ class EtcdBackupTest {
                                 .path("compact_revision")
                                 .asLong())
                         .as("a watch of before begins anew")
-                        .isEqualTo(1_000_000_000_000L);
+                        .isEqualTo(later - 1);
             }
             Ran again = AshlarCli.run(target.cluster(), "restore", "--resume", file);
             assertThat(again.exit()).as(again.output()).isZero();
