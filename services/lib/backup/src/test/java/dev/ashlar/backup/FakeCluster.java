@@ -29,6 +29,8 @@ public final class FakeCluster implements AutoCloseable {
 
     public final Set<String> expiring = ConcurrentHashMap.newKeySet();
     public final Set<String> keyspacesInUse = ConcurrentHashMap.newKeySet();
+    /** Keyspaces in which a restore of the backup has begun. */
+    public final Set<String> keyspacesBegun = ConcurrentHashMap.newKeySet();
     /** Every request that changes something, as "batch" or "team: key lease revision". */
     public final List<String> writes = new CopyOnWriteArrayList<>();
 
@@ -159,7 +161,7 @@ public final class FakeCluster implements AutoCloseable {
         if (notFinalized.getAndDecrement() > 0) {
             return problem(409, "conflict", "finalize first");
         }
-        if (keyspacesInUse.contains(name)) {
+        if (keyspacesInUse.contains(name) || (keyspacesBegun.contains(name) && query.contains("backup=none"))) {
             return problem(409, "conflict", "the keyspace has other data");
         }
         if (query.contains("check=true")) {

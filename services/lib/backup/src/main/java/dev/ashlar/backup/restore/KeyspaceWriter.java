@@ -30,6 +30,9 @@ final class KeyspaceWriter {
     sealed interface Check {
         record Accepted() implements Check {}
 
+        /** The keyspace does not exist, and {@link KeyspaceWriter#begin} creates it. */
+        record Missing() implements Check {}
+
         record InUse(String why) implements Check {}
 
         /** A conflict that may pass, as when the cluster is not finalized yet. */
@@ -59,7 +62,7 @@ final class KeyspaceWriter {
     Check check(boolean resumes) throws InterruptedException {
         Answer response = stores.send(post((resumes ? backup : "none.0") + "&check=true", new byte[0]));
         if (response.ok() || response.status() == 404) {
-            return new Check.Accepted();
+            return response.ok() ? new Check.Accepted() : new Check.Missing();
         }
         if (response.status() != 409) {
             throw Problem.of(response);

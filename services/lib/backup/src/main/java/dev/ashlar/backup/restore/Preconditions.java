@@ -20,21 +20,27 @@ import dev.ashlar.client.http.Paths;
 final class Preconditions {
     private Preconditions() {}
 
-    /** Keys that expire do not count: they are registrations of clients that arrived before the restore. */
     static void requireNoKeys(ApiClient stores) throws InterruptedException {
+        Optional<String> key = lastingKey(stores);
+        if (key.isPresent()) {
+            throw new RefusedException("the cluster holds keys (" + key.get()
+                    + ", for example); nothing was changed. Restore into an empty cluster, or write the keys"
+                    + " that are missing with `ashlar restore --resume`.");
+        }
+    }
+
+    /** A key of {@code /v1/kv} that does not expire. Others may be registrations of clients that came early. */
+    static Optional<String> lastingKey(ApiClient stores) throws InterruptedException {
         String query = "?keys_only=true";
         while (true) {
             JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + query)));
             for (JsonValue item : page.path("items")) {
                 if (!item.has("expires_in_ms")) {
-                    throw new RefusedException("the cluster holds keys ("
-                            + item.path("key").asText()
-                            + ", for example); nothing was changed. Restore into an empty cluster, or write the keys"
-                            + " that are missing with `ashlar restore --resume`.");
+                    return Optional.of(item.path("key").asText());
                 }
             }
-            if (!page.path("cursor").isText()) {
-                return;
+            if (page.path("cursor").asText().isEmpty()) {
+                return Optional.empty();
             }
             query = "?keys_only=true&cursor="
                     + Paths.encoded(page.path("cursor").asText());

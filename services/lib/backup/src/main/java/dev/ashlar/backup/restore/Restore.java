@@ -90,10 +90,12 @@ public final class Restore {
             Preconditions.requireNoKeys(stores);
         }
         boolean separates = Preconditions.requireFittingShards(stores, file, backup, options.separatesApis());
+        boolean isRunning = options.resumes() && isOfWholeCluster() && isRunning();
         for (var entry : writers().entrySet()) {
             String name = entry.getKey();
             switch (entry.getValue().check(isOfWholeCluster() || options.resumes())) {
-                case Check.Accepted _ -> keyspaces.put(name, entry.getValue());
+                case Check.Accepted _ when isRunning -> leaveAlone(name, "");
+                case Check.Accepted _, Check.Missing _ -> keyspaces.put(name, entry.getValue());
                 case Check.NotYet(String why) -> {
                     return Optional.of(refusal(name, why));
                 }
@@ -168,6 +170,27 @@ public final class Restore {
         }
     }
 
+    /**
+     * Whether the cluster has data that no restore of this backup has begun to write. A keyspace with nothing but leases
+     * then belongs to its clients, and a restore would end their leases.
+     */
+    private boolean isRunning() throws InterruptedException {
+        SequencedMap<String, KeyspaceWriter> writers = writers();
+        if (writers.isEmpty()) {
+            return false;
+        }
+        KeyspaceWriter first = writers.firstEntry().getValue();
+        if (first.check(false) instanceof Check.InUse) {
+            return !(first.check(true) instanceof Check.Accepted);
+        }
+        for (KeyspaceWriter keyspace : writers.values()) {
+            if (keyspace.check(false) instanceof Check.InUse) {
+                return true;
+            }
+        }
+        return Preconditions.lastingKey(stores).isPresent();
+    }
+
     private boolean isOfWholeCluster() {
         return !backup.isSnapshotOfNamedKeyspace();
     }
@@ -195,7 +218,7 @@ public final class Restore {
         boolean hasOwnKeys = !(name.equals(Contents.DEFAULT) && backup.sharesKeys())
                 && backup.keyspaces().stream().anyMatch(saved -> saved.name().equals(name) && saved.keys() > 0);
         if (hasOwnKeys) {
-            conflicts.add("the keyspace " + name + " has other data, and got none of its keys");
+            conflicts.add("the keyspace " + name + " has other data or clients, and got none of its keys");
         }
     }
 

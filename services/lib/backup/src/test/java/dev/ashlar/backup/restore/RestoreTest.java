@@ -151,9 +151,20 @@ class RestoreTest {
                 .contains("keyspace a");
     }
 
+    /** A store would accept a keyspace that has only leases, and end them. */
+    @Test
+    void bringingAKeyBackTouchesNoKeyspaceOfARunningCluster() throws Exception {
+        cluster.keyspacesInUse.add("default");
+
+        restore(backup(item("k", "1"), revisionRow(2), BackupItem.keyspace("locks", 0, 0), revisionRow(2)), RESUME);
+
+        assertThat(cluster.writes).containsExactly("batch");
+    }
+
     @Test
     void aChangedKeyStaysAndDoesNotStopTheRest() throws Exception {
         cluster.keys.put("config", "changed");
+        cluster.keyspacesBegun.add("default");
 
         Restore.Result result = restore(backup(SHARED), RESUME);
 
