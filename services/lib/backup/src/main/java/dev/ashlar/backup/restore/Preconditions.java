@@ -35,7 +35,7 @@ final class Preconditions {
         while (true) {
             JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + query)));
             for (JsonValue item : page.path("items")) {
-                if (!item.has("expires_in_ms")) {
+                if (!item.has("expires_in_ms") && !item.has("lease_expires_in_ms")) {
                     return Optional.of(item.path("key").asText());
                 }
             }
