@@ -30,6 +30,7 @@ import dev.ashlar.coordinator.group.ClusterGroup;
  * <ol>
  *   <li>its group is not formed, or its engine has failed;
  *   <li>the group has had no leader for {@link #LEADERLESS_MS}: there is no majority to protect;
+ *   <li>it led while the whole cluster shut down, and has lost its majority by letting the others stop;
  *   <li>the leader answers {@code 404}: this coordinator is no longer a member, or the leader's version has no safe
  *       stop.
  * </ol>
@@ -69,7 +70,10 @@ public class OwnStop {
         Optional<String> leader = running.get().group().leader();
         if (!leads && leader.isEmpty()) {
             boolean lasts = System.nanoTime() - ledNanos >= TimeUnit.MILLISECONDS.toNanos(LEADERLESS_MS);
-            return GateAnswer.of(lasts ? List.of() : List.of("the coordinators have no leader"));
+            return GateAnswer.of(
+                    lasts || running.get().control().sawShutdown()
+                            ? List.of()
+                            : List.of("the coordinators have no leader"));
         }
         ledNanos = System.nanoTime();
         try {

@@ -34,7 +34,7 @@ import dev.ashlar.coordinator.state.ShardChange;
 import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.state.Transition;
 import dev.ashlar.coordinator.stop.CoordinatorsSeen;
-import dev.ashlar.coordinator.stop.StoreStop;
+import dev.ashlar.coordinator.stop.Shutdown;
 import dev.ashlar.coordinator.view.ClusterViews;
 import dev.ashlar.coordinator.view.StorePhases;
 import dev.ashlar.raft.GroupStatus;
@@ -66,6 +66,7 @@ public final class Control {
     private final long repairAfterMs;
     private final LongSupplier monotonicMs;
     private final LongSupplier wallMs;
+    private final Shutdown shutdown = new Shutdown();
     private Session session = new Session(-1, 0);
     /** Time of the last {@link #tick}. */
     private long tickedMs;
@@ -220,6 +221,11 @@ public final class Control {
         return answer;
     }
 
+    /** Whether this coordinator, as the leader, has just seen the whole cluster shut down. It need not lead any more. */
+    public boolean sawShutdown() {
+        return shutdown.seenLately(monotonicMs.getAsLong());
+    }
+
     /**
      * Whether a coordinator may stop.
      *
@@ -230,8 +236,10 @@ public final class Control {
         Observed observed = leading.observations().snapshot();
         long nowMs = monotonicMs.getAsLong();
         long ledMs = nowMs - observed.leadingSinceMs();
-        boolean storesGone = ledMs >= StoreStop.GONE_MS
-                && observed.stores().values().stream().allMatch(seen -> nowMs - seen.lastMs() >= StoreStop.GONE_MS);
+        boolean storesGone = shutdown.storesGone(
+                observed,
+                phases(leading, nowMs).allStopped(group.state().stores().values()),
+                nowMs);
         GateAnswer answer = leading.stops().coordinatorStop(coordinators, ledMs, storesGone, name, asks, nowMs);
         if (asks && answer.reasons().isEmpty()) {
             record(leading, EventKinds.COORDINATOR_STOPPING, name, PERMITTED);

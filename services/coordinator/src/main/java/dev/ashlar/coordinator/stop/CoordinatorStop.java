@@ -27,7 +27,7 @@ public final class CoordinatorStop {
      *
      * @param stopping names of coordinators that were allowed to stop
      * @param ledMs for how long this coordinator has led, in milliseconds
-     * @param storesGone whether no store has sent a heartbeat for {@link StoreStop#GONE_MS}
+     * @param storesGone see {@link Shutdown#storesGone}
      * @param name the coordinator that wants to stop
      */
     public static List<String> blockers(

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.view;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +80,14 @@ public record StorePhases(
             return stops ? PhaseAndReason.STOPPED : PhaseAndReason.VANISHED;
         }
         return stops ? PhaseAndReason.STOPPING : running(store, seen.get());
+    }
+
+    /** Whether every store that still has its disk has stopped as planned, and there is such a store. */
+    public boolean allStopped(Collection<StoreRecord> stores) {
+        List<StoreRecord> present = stores.stream()
+                .filter(store -> store.presence() != Presence.LOST)
+                .toList();
+        return !present.isEmpty() && present.stream().map(this::of).allMatch(PhaseAndReason.STOPPED::equals);
     }
 
     long lagEntries(StoreRecord store) {

@@ -126,8 +126,30 @@ class StorePhasesTest {
         assertThat(shown(NOW)).endsWith("shard 0: store-2 has just become ready");
     }
 
+    @Test
+    void allHaveStoppedOnlyWhenEachHasAnnouncedIt() {
+        StorePhases phases = new StorePhases(observations.snapshot(), journal, waiting, Map.of(), NOW, WALL);
+        assertThat(phases.allStopped(List.of())).isFalse();
+
+        event(EventKinds.STORE_STOPPED, id("store-0"));
+        event(EventKinds.STORE_STOPPED, id("store-2"));
+        assertThat(phases.allStopped(state.stores().values()))
+                .as("store-1 is silent")
+                .isFalse();
+
+        event(EventKinds.STORE_STOPPED);
+        assertThat(phases.allStopped(state.stores().values())).isTrue();
+
+        event(EventKinds.STORE_REGISTERED);
+        assertThat(phases.allStopped(state.stores().values())).isFalse();
+    }
+
     private void event(String kind) {
-        journal.append(List.of(new Event(journal.newestId() + 1, WALL, kind, STORE.toString(), "")));
+        event(kind, STORE);
+    }
+
+    private void event(String kind, StoreId store) {
+        journal.append(List.of(new Event(journal.newestId() + 1, WALL, kind, store.toString(), "")));
     }
 
     private void beat(String name, String word, String readiness, long applied, long atMs) {
