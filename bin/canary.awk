@@ -1,0 +1,196 @@
+# The verdict on one step of a release, as a pure function of what was observed. CanaryVerdictTest has the table.
+#
+#   awk -v soak=SECONDS -v limit=SECONDS -f bin/canary.awk OBSERVATIONS
+#
+# The observations are samples, the oldest first:
+#
+#   sample SECONDS                                  since the step began
+#   pod NAME SIDE STATE RESTARTS UID READY-SINCE    one for each pod of the StatefulSet
+#   metric NAME SERIES VALUE                        a line of the pod's /q/metrics; none if the page could not be read
+#
+# SIDE is `updated` from the partition up, and `other` below it. STATE is ready, unready, stopping, missing, outdated
+# (still on the old version), CrashLoopBackOff or ImagePullBackOff. READY-SINCE changes whenever the readiness does.
+#
+# The first line of the output is the verdict and its reason. A table of the figures follows.
+#
+#   wait      take another sample
+#   promote   all pods were ready for `soak` seconds, and the updated ones did no worse than the others
+#   revert    the new version is at fault
+#   hold      no soak was possible for `limit` seconds, and the new version is not to blame
+
+BEGIN {
+  MIN_REQUESTS = 50     # on each side; with fewer, refusals and latency are noise
+  MIN_ERRORS = 5        # fewer may be a change of the leader
+  FAILED_MARGIN = 0.01  # above the others' share
+  FAILED_MAX = 0.05     # whatever the others do: an updated leader can make all stores fail
+  REFUSED_MARGIN = 0.10 # wide, because one client with a wrong token may be connected to the canary
+  LATENCY_FACTOR = 3
+  LATENCY_MARGIN = 0.1  # seconds; a new pod is a follower with cold caches
+  LAG_MAX = 10          # seconds
+}
+
+$1 == "sample" { at[++samples] = $2 + 0 }
+
+$1 == "pod" {
+  if (!($2 in side)) pods[++pod_count] = $2
+  side[$2] = $3
+  state[samples, $2] = $4; restarts[samples, $2] = $5 + 0; uid[samples, $2] = $6; since[samples, $2] = $7
+}
+
+$1 == "metric" {
+  scraped[samples, $2] = 1
+  # Locks and watches wait for other clients, so their outcome and latency say nothing about the store.
+  for_keys = label("kind") !~ /^(lock|watch|other)$/
+  if ($3 ~ /^ashlar_requests_total[{]/ && for_keys) {
+    count("requests")
+    if (label("outcome") ~ /^(unavailable|unknown|error)$/) count("failed")
+    if (label("outcome") ~ /^(refused|throttled)$/) count("refused")
+  } else if ($3 ~ /^ashlar_request_latency_seconds_bucket[{]/ && for_keys) {
+    count("le=" label("le"))
+    if (label("le") != "+Inf") bounds[side[$2], label("le")] = 1
+  } else if ($3 ~ /^ashlar_(shard_revision|coordinator_applied_index)/ && $4 != "NaN") {
+    group = label("shard")
+    groups[group] = 1
+    applied[samples, $2, group] = $4 + 0
+    if ($4 + 0 > newest[samples, group]) newest[samples, group] = $4 + 0
+  }
+}
+
+END {
+  find_soak()
+  measure("updated")
+  measure("other")
+  print verdict()
+  printf "%-7s %5s %8s %5s %8s %7s %7s %8s\n", "pods", "ready", "restarts", "lag", "requests", "failed", "refused", "p90"
+  print_figures("updated")
+  if (size["other"]) print_figures("other")
+}
+
+function verdict(    fault, soaked) {
+  if ((fault = health_fault()) != "" || (fault = traffic_fault()) != "") return "revert " fault
+  soaked = first ? at[last] - at[first] : 0
+  if (first && soaked >= soak) {
+    # Only the whole soak counts for latency: a JVM is slow while it warms up.
+    if (comparable() && p90["updated"] > LATENCY_FACTOR * p90["other"] && p90["updated"] > p90["other"] + LATENCY_MARGIN)
+      return sprintf("revert the updated pods have a p90 latency of %.0f ms, the others of %.0f ms", 1000 * p90["updated"], 1000 * p90["other"])
+    if (comparable()) return "promote no regression in " soaked " s"
+    if (!size["other"] && requests["updated"] >= MIN_REQUESTS) return "promote healthy for " soaked " s; no pod of the old version is left to compare with"
+    return "promote healthy for " soaked " s; too little traffic to compare (under " MIN_REQUESTS " requests on a side), so judged by health alone"
+  }
+  if (at[samples] - at[last] >= limit) {
+    if (unready != "") return "revert " unready " is not ready after " limit " s"
+    return "hold after " limit " s, " obstacle
+  }
+  if (at[samples] >= 2 * (limit + soak)) return "hold the soak was interrupted again and again"
+  return "wait " (obstacle != "" ? obstacle : "soaking for " soak " s")
+}
+
+# Sets `first` and `last` to the samples between which all pods were ready and none was restarted or replaced. `first`
+# is 0 while that does not hold. Sets `obstacle` and `unready` by the newest sample.
+function find_soak(    s, p, pod, complete) {
+  for (s = 1; s <= samples; s++) {
+    complete = 1; obstacle = ""; unready = ""
+    for (p = 1; p <= pod_count; p++) {
+      pod = pods[p]
+      if (state[s, pod] != "ready" || !same_process(s, pod)) first = 0
+      if (state[s, pod] == "unready" && side[pod] == "updated") unready = pod
+      if (state[s, pod] == "ready" && scraped[s, pod]) continue
+      complete = 0
+      obstacle = obstacle (obstacle == "" ? "" : ", ") describe(pod, state[s, pod])
+    }
+    if (complete) { last = s; if (!first) first = s }
+  }
+}
+
+function same_process(s, pod) { return uid[s, pod] == uid[s - 1, pod] && restarts[s, pod] == restarts[s - 1, pod] }
+
+function describe(pod, what) {
+  if (what == "ready") return "the metrics of " pod " cannot be read"
+  if (what == "outdated") return pod " still runs the old version"
+  return pod " is " (what == "unready" ? "not ready" : what ~ /BackOff/ ? "in " what : what)
+}
+
+function health_fault(    s, p, pod) {
+  for (s = 1; s <= samples; s++) {
+    for (p = 1; p <= pod_count; p++) {
+      pod = pods[p]
+      if (side[pod] != "updated" || state[s, pod] ~ /^(outdated|stopping|missing)$/) continue
+      if (state[s, pod] ~ /BackOff/) return describe(pod, state[s, pod])
+      if (new_restarts(s, pod)) return pod " has crashed and was restarted"
+      if (state[s - 1, pod] == "ready" && uid[s, pod] == uid[s - 1, pod] && (state[s, pod] != "ready" || since[s, pod] != since[s - 1, pod]))
+        return pod " has lost its readiness"
+    }
+  }
+  return ""
+}
+
+# Restarts from before the step do not count for a pod that was ready when the step began, or is not updated.
+function new_restarts(s, pod) {
+  return restarts[s, pod] - (uid[s, pod] == uid[1, pod] && (state[1, pod] == "ready" || side[pod] == "other") ? restarts[1, pod] : 0)
+}
+
+function traffic_fault() {
+  if (lag["updated"] >= LAG_MAX && lag["updated"] > lag["other"]) return "an updated replica is " lag["updated"] " s behind"
+  if (failed["updated"] >= MIN_ERRORS &&
+      (share(failed, "updated") > FAILED_MAX || (size["other"] && share(failed, "updated") > share(failed, "other") + FAILED_MARGIN)))
+    return "the updated pods failed " failed["updated"] " of " requests["updated"] " requests"
+  if (comparable() && share(refused, "updated") > share(refused, "other") + REFUSED_MARGIN)
+    return "the updated pods refused " refused["updated"] " of " requests["updated"] " requests"
+  return ""
+}
+
+function comparable() { return requests["updated"] >= MIN_REQUESTS && requests["other"] >= MIN_REQUESTS }
+function share(counts, which) { return requests[which] ? counts[which] / requests[which] : 0 }
+
+function measure(which,    p, pod, behind) {
+  for (p = 1; p <= pod_count; p++) {
+    pod = pods[p]
+    if (side[pod] != which) continue
+    size[which]++
+    ready[which] += state[samples, pod] == "ready"
+    restarted[which] += new_restarts(samples, pod)
+    if (first && (behind = lag_of(pod)) > lag[which]) lag[which] = behind
+  }
+  requests[which] = increase(which, "requests")
+  failed[which] = increase(which, "failed")
+  refused[which] = increase(which, "refused")
+  p90[which] = quantile(which, 0.9)
+}
+
+# The age of the oldest revision that another replica had in the soak, and that this pod has still not applied.
+function lag_of(pod,    s, group) {
+  for (s = first; s < last; s++)
+    for (group in groups)
+      if ((last, pod, group) in applied && applied[last, pod, group] < newest[s, group]) return at[last] - at[s]
+  return 0
+}
+
+# Interpolated within a bucket, as by histogram_quantile of Prometheus. Two versions may have different buckets.
+function quantile(which, q,    rank, key, part, bound, low, high) {
+  rank = q * increase(which, "le=+Inf")
+  if (!rank) return 0
+  low = high = ""
+  for (key in bounds) {
+    split(key, part, SUBSEP)
+    if (part[1] != which) continue
+    bound = part[2] ""
+    if (increase(which, "le=" bound) >= rank) { if (high == "" || bound + 0 < high + 0) high = bound }
+    else if (bound + 0 > low + 0) low = bound
+  }
+  if (high == "") return low + 0
+  return low + (high - low) * (rank - increase(which, "le=" low)) / (increase(which, "le=" high) - increase(which, "le=" low))
+}
+
+function count(name) { total[samples, side[$2], name] += $4 }
+function increase(which, name) { return first ? total[last, which, name] - total[first, which, name] : 0 }
+
+function label(name) {
+  return match($3, "[{,]" name "=\"[^\"]*") ? substr($3, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
+}
+
+function print_figures(which) {
+  printf "%-7s %3d/%d %8d", which, ready[which], size[which], restarted[which]
+  if (!first) printf " %5s %8s %7s %7s %8s\n", "-", "-", "-", "-", "-"
+  else printf " %3d s %8.0f %6.1f%% %6.1f%% %5.0f ms\n", lag[which], requests[which], 100 * share(failed, which),
+    100 * share(refused, which), 1000 * p90[which]
+}

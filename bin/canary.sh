@@ -1,0 +1,123 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout has the variables of the overlay, and the commands
+# `release` with AUTO=1: samples the pods after each step, and commits the verdict of canary.awk. Sourced by bin/rollout.
+# The repository has all state, so an interrupted run goes on with a new soak of the step that it finds there.
+
+soak_s=${SOAK:-60}
+
+auto_release() { # VERSION
+  local judged verdict reason figures
+  [[ $soak_s =~ ^[1-9][0-9]{0,4}$ ]] || die "SOAK is a number of seconds, such as 60, not '$soak_s'"
+  [ "$wait_s" -gt 0 ] || die "AUTO=1 waits for each step: leave out WAIT=0"
+  [[ -n $rollout_file && $folder == "$running" ]] || die "AUTO=1 needs a running environment with a partition: $make switch TO=partitioned comes first"
+  [ "$replicas" -ge 2 ] || die "AUTO=1 compares pods, and $service has only one"
+  command -v curl > /dev/null || die "AUTO=1 needs curl"
+  kube -n "$namespace" get statefulset "$service" > /dev/null ||
+    die "AUTO=1 watches the pods, and kubectl does not find the StatefulSet $service in the namespace $namespace: set KUBECONFIG"
+  again="$make release VERSION=$1 AUTO=1 again, or $make rollback"
+  begin
+  if [ -n "$resumed" ] && [ "$(last_step)" = "rollback of $1" ]; then
+    await
+    die "$service $1 was reverted: 'git show' has the figures"
+  fi
+  start_release "$1"
+  if [ "$partition" = 0 ] && [ "$(last_step)" != 'promote 0 auto' ]; then return; fi
+  while :; do
+    say "judging $service $version at partition $partition"
+    judge
+    read -r verdict reason <<< "$judged"
+    figures="Partition $partition: $reason."$'\n\n'"${judged#*$'\n'}"
+    say "$verdict: $reason"$'\n'"${judged#*$'\n'}"
+    [ "$verdict" != hold ] || die "$service $version stays at partition $partition, neither promoted nor reverted. To go on: $again"
+    follow_remote
+    if [ "$verdict" = revert ]; then
+      rollback "$figures" "of $1"
+      die "$service $1 was reverted: $reason"
+    elif [ "$partition" = 0 ]; then
+      commit "Accept $service $version" "$figures" "accept $version" "$rollout_file"
+      await
+      return
+    fi
+    lower_partition "$figures" auto
+  done
+}
+
+last_step() { git log -1 --format=%B --grep "^Rollout: $service " | sed -n "s/^Rollout: $service //p"; }
+
+# Others may push during a soak. A change of the release itself ends the run, since the verdict is not about it.
+follow_remote() {
+  git fetch -q "$remote" "$branch" || die "cannot fetch $branch from $remote. To go on: $again"
+  git diff --quiet "$judged_commit" FETCH_HEAD -- "$version_file" "$replicas_file" "$rollout_file" ||
+    die "somebody has changed the release during the soak, so the verdict is not applied: git pull, then look what they changed"
+  git merge -q --ff-only FETCH_HEAD || die "cannot follow $remote: git pull. To go on: $again"
+  begin
+}
+
+# Samples until there is a verdict, and sets `judged` to the output of canary.awk.
+judge() {
+  local began=$SECONDS shown=''
+  judged_commit=$(git rev-parse HEAD)
+  : > "$scratch/observations"
+  while :; do
+    sample $((SECONDS - began)) >> "$scratch/observations"
+    judged=$(LC_ALL=C awk -v soak="$soak_s" -v limit="$wait_s" -f "$bin/canary.awk" "$scratch/observations")
+    [[ $judged == 'wait '* ]] || break
+    judged=${judged%%$'\n'*}
+    [ "$judged" = "$shown" ] || say "${judged#wait }"
+    shown=$judged
+    if [[ $judged == 'wait soaking'* ]]; then sleep $((soak_s > 60 ? soak_s / 30 : 2)); else sleep 2; fi
+  done
+  stop_forwards
+}
+
+sample() { # SECONDS
+  local pods ordinal pod uid deleted reference ready since restarts waiting side pod_state
+  local own="[?(@.name==\"$service\")]" condition='.status.conditions[?(@.type=="Ready")]'
+  pods=$(kube -n "$namespace" get pods -l "app.kubernetes.io/name=$service" --request-timeout=10s -o "jsonpath={range .items[*]}\
+{.metadata.name}|{.metadata.uid}|{.metadata.deletionTimestamp}|{.spec.containers$own.image}|{$condition.status}|\
+{$condition.lastTransitionTime}|{.status.containerStatuses$own.restartCount}|{.status.containerStatuses$own.state.waiting.reason}{\"\\n\"}{end}") || pods=''
+  echo "sample $1"
+  for ((ordinal = 0; ordinal < replicas; ordinal++)); do
+    pod=$service-$ordinal side=updated
+    [ "$ordinal" -ge "$partition" ] || side=other
+    IFS='|' read -r _ uid deleted reference ready since restarts waiting <<< "$(grep "^$pod|" <<< "$pods")"
+    if [ -z "$uid" ]; then pod_state=missing
+    elif [ -n "$deleted" ]; then pod_state=stopping
+    elif [ $side = updated ] && [[ $reference != *:"$version" ]]; then pod_state=outdated
+    elif [[ $waiting == *BackOff ]]; then pod_state=$waiting
+    elif [ "$ready" = True ]; then pod_state=ready
+    else pod_state=unready
+    fi
+    echo "pod $pod $side $pod_state ${restarts:-0} ${uid:--} ${since:--}"
+    [ "$pod_state" != ready ] || metrics_of "$pod"
+  done
+}
+
+# A forwarded port needs no token and passes the NetworkPolicy, which the API server's proxy does not.
+metrics_of() { # POD
+  local forward=$scratch/forward.$1 port='' tries
+  if [ ! -f "$forward.pid" ]; then
+    : > "$forward.log"
+    ${KUBECTL:-kubectl} -n "$namespace" port-forward --address 127.0.0.1 "pod/$1" :management > "$forward.log" 2>&1 &
+    echo $! > "$forward.pid"
+  fi
+  for ((tries = 0; tries < 50; tries++)); do
+    port=$(sed -n '1s/^Forwarding from 127.0.0.1:\([0-9]*\) .*/\1/p' "$forward.log")
+    if [ -n "$port" ] || ! kill -0 "$(< "$forward.pid")" 2> /dev/null; then break; fi
+    sleep 0.2
+  done
+  if [ -n "$port" ] && curl -fs -m 10 --noproxy 127.0.0.1 -H 'Accept: text/plain' -o "$scratch/metrics" "http://127.0.0.1:$port/q/metrics"; then
+    sed -En "s/^ashlar_(requests_total|request_latency_seconds_bucket|shard_revision|coordinator_applied_index)[{ ]/metric $1 &/p" "$scratch/metrics"
+    echo "metric $1 up 1"
+  else
+    stop_forwards "$1"
+  fi
+}
+
+stop_forwards() { # [POD]
+  local file
+  for file in "$scratch"/forward.${1:-*}.pid; do
+    [ -f "$file" ] || continue
+    kill "$(< "$file")" 2> /dev/null || true
+    rm "$file"
+  done
+}

@@ -1,0 +1,121 @@
+package dev.ashlar.acceptance.commits;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The commits of {@code release} with {@code AUTO=1}, against a kubectl whose pods have every commit at once. */
+class AutoReleaseTest {
+    private static final String CURRENT = "gitops/overlays/current/store";
+    private static final String KUBECTL = """
+            case $* in
+              *'get statefulset'*) ;;
+              *port-forward*) echo 'Forwarding from 127.0.0.1:1 -> 9000'; exec sleep 60 ;;
+              *'get pods'*uid*)
+                version=$(sed -n 's/.*image: .*://p' gitops/overlays/rolling/store/version.yaml)
+                partition=$(sed -n 's/ *partition: //p' gitops/environments/partitioned/store/rollout.yaml)
+                ready=True waiting=''
+                . ../meanwhile
+                for i in 0 1 2; do echo "store-$i|uid||ashlar/store:$version|$ready|then|0|$waiting"; done ;;
+              *) exit 1 ;;
+            esac
+            """;
+    private static final String RELEASE = """
+            curl() { [[ $* == */q/metrics ]] && : > "${*: -2:1}"; }; export -f curl
+            KUBECTL='sh ../kubectl' WAIT=8 SOAK=1 AUTO=1 bin/rollout release 2.0.0""";
+
+    @TempDir
+    Path directory;
+
+    private Installation installation;
+
+    @BeforeEach
+    void partitionedInstallation() throws Exception {
+        installation = Installation.create(directory);
+        installation.run("bin/rollout switch partitioned");
+        Files.writeString(directory.resolve("kubectl"), KUBECTL);
+        meanwhile("");
+    }
+
+    @Test
+    void heldReleaseIsResumedFollowsOtherPushesAndIsJudgedOnce() throws Exception {
+        meanwhile("[ $partition != 0 ] || version=old");
+        assertThat(installation.run(RELEASE + "; [ $? = 1 ]")).contains("stays at partition 0, neither promoted nor");
+
+        pushMeanwhile("date > notes");
+        installation.run(RELEASE);
+
+        assertThat(subjects(5))
+                .containsExactly(
+                        "Accept store 2.0.0",
+                        "Meanwhile",
+                        "Promote store 2.0.0 to store-0",
+                        "Promote store 2.0.0 to store-1",
+                        "Release store 2.0.0, canary store-2");
+        assertThat(installation.git("log", "-1", "--format=%b", "origin/main~3"))
+                .contains("Partition 2: healthy for", "judged by health alone", "updated   1/1", "other     2/2");
+        assertThat(installation.running(CURRENT)).isEqualTo("2.0.0 x3 partition 0");
+
+        meanwhile("waiting=CrashLoopBackOff");
+        assertThat(installation.run(RELEASE)).contains("already is at 2.0.0").doesNotContain("judging");
+    }
+
+    @Test
+    void crashInALaterStepRevertsTheWholeRelease() throws Exception {
+        String before = installation.running(CURRENT);
+        meanwhile("[ $partition = 2 ] || waiting=CrashLoopBackOff");
+
+        String said = installation.run(RELEASE + "; [ $? = 1 ]");
+
+        assertThat(said).contains("store 2.0.0 was reverted: store-1 is in CrashLoopBackOff");
+        assertThat(installation.running(CURRENT)).isEqualTo(before);
+        assertThat(installation.git("log", "-1", "--format=%B", "origin/main"))
+                .contains("Roll store back to", "Partition 1: store-1 is in CrashLoopBackOff.", "updated   0/2");
+    }
+
+    @Test
+    void verdictIsNotAppliedToAReleaseThatSomebodyHasChanged() throws Exception {
+        pushMeanwhile("echo '# mine' >> gitops/overlays/rolling/store/version.yaml");
+
+        assertThat(installation.run(RELEASE + "; [ $? = 1 ]")).contains("somebody has changed the release");
+
+        assertThat(subjects(2)).containsExactly("Meanwhile", "Release store 2.0.0, canary store-2");
+    }
+
+    @Test
+    void releaseThatCannotBeJudgedIsRefusedBeforeItsCommit() throws Exception {
+        assertThat(installation.refused(RELEASE.replace("SOAK=1", "SOAK=1m"))).contains("SOAK is a number");
+        assertThat(installation.refused(RELEASE.replace("AUTO=1", "AUTO=yes"))).contains("AUTO is 1 or 0");
+        assertThat(installation.refused(RELEASE.replace("WAIT=8", "WAIT=0"))).contains("leave out WAIT=0");
+        assertThat(installation.refused(RELEASE.replace("sh ../kubectl", "false")))
+                .contains("set KUBECONFIG");
+        installation.run("bin/rollout switch rolling");
+        assertThat(installation.refused(RELEASE)).contains("switch TO=partitioned comes first");
+    }
+
+    /** Shell commands that run whenever the pods are sampled. */
+    private void meanwhile(String commands) throws Exception {
+        Files.writeString(directory.resolve("meanwhile"), commands + "\n");
+    }
+
+    /** Somebody else pushes an edit during the next soak. */
+    private void pushMeanwhile(String edit) throws Exception {
+        meanwhile("""
+                [ -d ../other ] || (git clone -q -b main ../origin.git ../other && cd ../other && %s && git add -A &&
+                  git -c user.name=other -c user.email=other@localhost commit -q -m Meanwhile && git push -q origin main)
+                """.formatted(edit));
+    }
+
+    private List<String> subjects(int count) throws Exception {
+        return installation
+                .git("log", "-" + count, "--format=%s", "origin/main")
+                .lines()
+                .toList();
+    }
+}
