@@ -1,9 +1,9 @@
 # `make` or `make help` lists the targets. The recipes are in bin/*.mk.
 .DEFAULT_GOAL := help
-.PHONY: help run build test lint format generate install-client bench e2e native-build dist images publish
+.PHONY: help run demo build test lint format generate install-client bench e2e native-build dist images publish
 .PHONY: release promote rollback scale switch keyspace cluster
 
-include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk
+include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk bin/release.mk
 
 ##@ Try it
 help: ## List the targets
@@ -11,6 +11,8 @@ help: ## List the targets
 	@printf '\nSUITE: %s\nNAME:  %s\n' '$(TEST_SUITES)' '$(BENCHMARKS)' | fold -s -w 120
 run: build $(if $(NATIVE),native-build) ## A cluster on this machine: 3 stores, 3 coordinators (NATIVE=1, ARGS='--stores 5')
 	@bin/ashlar dev $(if $(NATIVE),--native) $(ARGS)
+demo: $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollouts and a recovery through Argo CD, on kind (ACT=2, NATIVE=1; docs/demo.md)
+	@JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/demo $(DRILLS)
 
 ##@ Build and test
 build: ## Build the jars, without tests
@@ -27,9 +29,10 @@ native-build: ## Build the native executables (GRAALVM_HOME; NATIVE_LEVEL=b for 
 dist: ## An archive of the native executables, which needs no Java
 images: ## Build and push both images (REGISTRY, TAG, NATIVE=1, PLAIN_HTTP=true)
 publish: ## Push both images and the Helm chart (REGISTRY, TAG)
+artifacts: ## The files of a release, with checksums and an SBOM (docs/releasing.md)
 
 ##@ Operate by commits (docs/operations/rollout.md)
-release: ## VERSION=1.2.3: commit and push a new version, with a canary where there is a partition
+release: ## VERSION=1.2.3: commit and push a new version; AUTO=1 promotes or reverts its canary by itself
 	@bin/rollout release "$(VERSION)"
 promote: ## Update one more pod
 	@bin/rollout promote

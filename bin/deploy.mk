@@ -42,7 +42,7 @@ ifneq ($(strip $(shell cat $(NATIVE_STAMP) 2>/dev/null)),$(strip $(NATIVE_BUILD_
 $(NATIVE_STAMP): FORCE
 endif
 endif
-NATIVE_MODULES := store coordinator $(filter-out lib/client,$(patsubst services/%/pom.xml,%,$(wildcard services/lib/*/pom.xml)))
+NATIVE_MODULES := store coordinator $(patsubst services/%/pom.xml,%,$(wildcard services/lib/*/pom.xml))
 NATIVE_SOURCES := pom.xml $(NATIVE_MODULES:%=services/%/pom.xml) $(shell find $(NATIVE_MODULES:%=services/%/src/main) -type f)
 ROCKSDB_LIBRARY := $(if $(filter aarch64 arm64,$(shell uname -m)),librocksdbjni-linux-aarch64.so,librocksdbjni-linux64.so)
 NATIVE_LIBRARIES := services/store/target/$(ROCKSDB_LIBRARY) services/coordinator/target/$(ROCKSDB_LIBRARY)
@@ -68,11 +68,11 @@ endif
 # For one platform, since a container engine takes no index of images.
 KIND ?= kind
 ENGINE ?= $(if $(shell command -v docker),docker,podman)
-# Build both images with Docker or Podman, and load them into the nodes of kind (KIND_CLUSTER_NAME, ENGINE).
+# Build both images with Docker or Podman, and load them into the nodes of kind (KIND_CLUSTER_NAME, ENGINE, NATIVE=1).
 # They go as an archive: `kind load docker-image` runs the program docker, whichever engine has the nodes.
-kind-images: jdk
-	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM) \
-	  -Dquarkus.jib.docker-executable-name=$(ENGINE)
+kind-images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
+	$(if $(NATIVE),JAVA_HOME="$(JDK)" bin/native images $(NATIVE_BUILD_ARGS),$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am) \
+	  $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM) -Dquarkus.jib.docker-executable-name=$(ENGINE)
 	mkdir -p target && for service in store coordinator; do rm -f target/kind-image.tar && \
 	  $(ENGINE) save -o target/kind-image.tar $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) && \
 	  $(KIND) load image-archive target/kind-image.tar || exit; done

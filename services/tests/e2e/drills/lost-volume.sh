@@ -6,6 +6,7 @@ put "$(service_url)" drill/before-loss kept
 load_start loss
 old=$(kn get pvc data-store-2 -o 'jsonpath={.spec.volumeName}')
 uid=$(pod_field store-2 '{.metadata.uid}')
+look_for "store-2 loses its volume, comes back empty, and catches up from the other two."
 kn delete pvc data-store-2 --wait=false > /dev/null
 kn delete pod store-2 --wait=false > /dev/null
 began=$(now_ms)

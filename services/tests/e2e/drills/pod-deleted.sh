@@ -4,6 +4,7 @@ put "$(service_url)" drill/before-delete kept
 volume=$(kn get pvc data-store-1 -o 'jsonpath={.spec.volumeName}')
 uid=$(pod_field store-1 '{.metadata.uid}')
 load_start delete
+look_for "store-1 is deleted, and comes back under its name and with its volume."
 began=$(now_ms)
 kn delete pod store-1 --wait=false > /dev/null
 eventually 120 "store-1 is back and ready" pod_replaced store-1 "$uid"

@@ -11,12 +11,14 @@ kn wait --for=condition=Complete job/backup-now --timeout=300s > /dev/null || di
 seen "backup: $(kn logs job/backup-now --tail=1)"
 put "$(service_url)" recovery/later "after the backup"
 lost=$(cluster_id)
+look_for "one commit stops all pods; then every volume but that of the backup is deleted."
 began=$(now_ms)
 switch_environment stopped
 eventually 240 "all pods are gone" no_pods
 seen "stopped $(ms_since "$began") after the push"
 [ -z "${STEADY_S:-}" ] || stays_steady "$STEADY_S"
 kn delete pvc -l app.kubernetes.io/part-of=ashlar > /dev/null
+look_for "one commit forms a new cluster on empty volumes, and a Job fills it from the backup."
 began=$(now_ms)
 switch_environment recovery
 seen "a new cluster, filled, Synced and Healthy $(ms_since "$began") after the push: $(kn logs job/restore --tail=1)"
@@ -26,6 +28,7 @@ for i in 1 2 3 4 5 6 7 8 9 10; do eventually 60 "recovery/$i is back" reads "$(s
 found=$(cluster_id)
 [ -n "$found" ] && [ "$found" != "$lost" ] || die "this is not a new cluster: $found"
 seen "every key of the backup is there, the one written after it is not; another cluster id"
+look_for "the last commit removes the Job, and no pod restarts."
 pods=$(pods_and_restarts)
 switch_environment "$ENVIRONMENT"
 [ "$(pods_and_restarts)" = "$pods" ] || die "going back to $ENVIRONMENT restarted pods"

@@ -3,6 +3,7 @@ client_up
 old=$(current_version store) new=$old-next
 retag ashlar/store "$old" "$new"
 load_start rolling
+look_for "store-2, store-1 and store-0 get the new version in turn, each only when the other two serve."
 set_version store "$new"
 push "Roll the stores to $new"
 began=$(now_ms)
@@ -11,7 +12,5 @@ eventually 120 "the first pod restarts" restarting
 seen "first pod restarting $(ms_since "$began") after the push"
 wait_app store 300
 seen "Synced and Healthy $(ms_since "$began") after the push"
-for i in 0 1 2; do
-  [[ $(pod_field "store-$i" '{.spec.containers[0].image}') == *:$new ]] || die "store-$i does not run $new"
-done
+all_stores_run "$new"
 load_clean rolling

@@ -1,68 +1,48 @@
-# A cluster of the first release (its manifests, images and settings of Argo CD) gets the new ones by one push, under load: no request fails and
-# no write is lost. Then the steps of docs/operations/upgrade.md: the old settings go, and `make switch` works.
-# RELEASED names the commit.
-released=${RELEASED:-52d9217}
+# shellcheck shell=bash disable=SC2154 # sourced by ../run
+# A cluster with the manifests and images of the last release follows docs/operations/upgrade.md under load: a merge,
+# a release of each service, and `finalize`. No request fails and no write is lost. RELEASED names the commit.
+released=${RELEASED:-2d789bd5}
 client_up
-[ -d target/released ] || { mkdir -p target/released && git archive "$released" | tar x -C target/released; }
-make -s -C target/released images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG=released NATIVE= \
-  ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} > "$work/released" 2>&1 || die "no released images: $(tail -3 "$work/released")"
-store_version=$(current_version store) coordinator_version=$(current_version coordinator)
-
-# the new cluster goes, the old one comes
-ka delete applications.argoproj.io ashlar store coordinator > /dev/null
-delete_namespace
-rm -r "$(deployed)/gitops"
-cp -r target/released/gitops "$(deployed)/"
-# An installation that began on `partitioned` of an earlier release stays with that folder.
-[ "$ENVIRONMENT" = rolling ] || stated=overlays/$ENVIRONMENT strategies=overlays
-parameter registry "$REGISTRY"
-parameter repoURL "$GIT_URL"
-parameter environment "$ENVIRONMENT"
-set_version store released
-set_version coordinator released
-push "The first release"
-k apply --server-side --force-conflicts -k "$(deployed)/gitops/bootstrap" > /dev/null
-eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
-wait_services
-put "$(service_url)" drill/upgrade kept
+replace_by_release "$released"
+unedited=$(head_commit)
+follow "$ENVIRONMENT"
+without_tokens
+start_release
+eventually 120 "first write" put "$(service_url)" drill/upgrade kept
 load_start upgrade
 
-# what a merge gives: the new manifests, the own parameters
-cp "$(deployed)/gitops/parameters/parameters.yaml" "$work/parameters.yaml"
+git -C "$(deployed)" checkout -q --detach "$unedited"
 rm -r "$(deployed)/gitops"
 cp -r gitops "$(deployed)/"
-cp "$work/parameters.yaml" "$(deployed)/gitops/parameters/"
-set_version store "$store_version"
-set_version coordinator "$coordinator_version"
-push "The new release"
+git -C "$(deployed)" add -A
+git -C "$(deployed)" commit -q -m "The new manifests"
+upstream=$(head_commit)
+git -C "$(deployed)" checkout -q main
+git -C "$(deployed)" merge -q --no-commit "$upstream" > "$work/merge" 2>&1 || die "the merge has conflicts: $(cat "$work/merge")"
+push "Merge the new manifests"
 began=$(now_ms)
 fewest_serving 600
 wait_services
-for pod in store-{0,1,2} coordinator-{0,1,2}; do
-  [[ $(pod_field $pod '{.spec.containers[0].image}') != *:released ]] || die "$pod runs the first release"
-done
-seen "Synced and Healthy $(ms_since "$began") after the push; at least $fewest stores served all the time"
-eventually 60 "full strength" strong
+all_stores_run "$released"
+seen "merged: still on $released, Synced and Healthy $(ms_since "$began") after the push; at least $fewest stores served"
 
-# the steps of the upgrade guide
-follows_current() {
-  local path
-  path=$(ka get applications.argoproj.io store -o 'jsonpath={.spec.source.path}')
-  [ "$path" = gitops/overlays/current/store ] || { echo "it follows $path"; return 1; }
-}
-sed -n '/^    kubectl/,/^$/p' docs/operations/upgrade.md | sed -n 's/^    //p' > "$work/steps"
-follow "$ENVIRONMENT"
-without_tokens
-parameter environment current
-push "Follow gitops/overlays/current"
+for service in coordinator store; do
+  began=$(now_ms)
+  SERVICE=$service AUTO=$([ "$ENVIRONMENT" = rolling ] && echo 0 || echo 1) SOAK=15 rollout release "$built_version"
+  seen "$service released in $(ms_since "$began")"
+done
+all_stores_run "$built_version"
+
 pods=$(pods_and_restarts)
-(cd "$(deployed)" && . "$work/steps" > /dev/null)
-left=$(ka get configmap argocd-cm -o yaml | grep -c resource.customizations.health || true)
-[ "$left" = 0 ] || die "$left health checks of the first release are left in Argo CD"
-[ -z "$(kn get jobs -o name | grep -v backup || true)" ] || die "left: $(kn get jobs -o name)"
-eventually 120 "Argo CD follows gitops/overlays/current" follows_current
+k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
+finalize() {
+  local response
+  response=$(http POST "http://coordinator.$namespace.svc.cluster.local:8080/v1/finalize")
+  [[ $response == 20* ]] || { echo "$response"; return 1; }
+}
+eventually 120 "finalize is accepted" finalize
 wait_services
-[ "$(pods_and_restarts)" = "$pods" ] || die "a pod was restarted by it"
+[ "$(pods_and_restarts)" = "$pods" ] || die "bootstrap or finalize has restarted a pod"
 load_clean upgrade
 reads "$(service_url)" drill/upgrade kept
-seen "the settings and Jobs of the first release are gone, no pod was restarted by it"
+seen "finalized, and the key from before the upgrade is there"

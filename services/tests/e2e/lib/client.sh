@@ -82,6 +82,7 @@ Y
 # Load: one writer in the client pod that never stops until told, one new key a request, through the client Service or the stores that
 # are named. A request that fails is tried once more, at the next store, after the second that Retry-After asks for when it was a 503.
 # A line a request in /tmp/NAME.log: KEY STATUS SECONDS [first:STATUS] UNIX-TIME RETRIED; SECONDS is that of both tries.
+# With load_reads=1 each acknowledged key is read at once, with one retry too: a line `KEY ok|failed|wrong` in /tmp/NAME.reads.
 load_start() { # NAME [URL...]
   local name=$1
   shift
@@ -89,6 +90,11 @@ load_start() { # NAME [URL...]
 name=$1 i=0
 shift
 rm -f /tmp/$name.stop /tmp/$name.log
+: > /tmp/$name.reads
+read_back() {
+  value=$(curl -s -K /tmp/curlrc --connect-timeout 1 -m 5 -w ' %{http_code}' "$1/v1/kv/load/$name/$i")
+  case $value in "v$i 200") echo ok ;; *' 200' | *' 404') echo wrong ;; *) return 1 ;; esac
+}
 request() { curl -s -K /tmp/curlrc --connect-timeout 1 -m 5 -o /dev/null -X PUT --data-binary "v$i" -w '%{http_code} %{time_total}' "$1/v1/kv/load/$name/$i"; }
 while [ ! -e /tmp/$name.stop ]; do
   i=$((i + 1)) retried=0
@@ -104,21 +110,37 @@ while [ ! -e /tmp/$name.stop ]; do
       answer="${answer%% *} $(echo "${first##* } ${answer##* } $pause" | awk '{print $1 + $2 + $3}') first:${first%% *}" ;;
   esac
   echo "$i $answer $(date +%s) $retried" >> /tmp/$name.log
+  case $READS:$answer in 1:20*) echo "$i $(read_back "$1" || { sleep 1; read_back "$1"; } || echo failed)" >> /tmp/$name.reads ;; esac
 done
 touch /tmp/$name.done
 Y
   [ $# -gt 0 ] || set -- "$(service_url)"
-  in_client "rm -f /tmp/$name.done; (sh /tmp/load.sh $name $* < /dev/null > /dev/null 2>&1 &)"
+  in_client "rm -f /tmp/$name.done; (READS=${load_reads:-0} sh /tmp/load.sh $name $* < /dev/null > /dev/null 2>&1 &)"
   eventually 120 "load $name runs" in_client "[ \$(wc -l < /tmp/$name.log) -ge 5 ]"
 }
 
 # Stops it, reads every acknowledged key back; sets load_requests load_failed load_retried load_stall load_lost
-# Lost is a key that a store says is not there or has another value. One that nobody answers for within a minute counts too.
+# and adds a line `NAME WRITES READS FAILED RETRIED` to $work/loads.
 load_stop() { # NAME
+  local reads unread wrong
   in_client "touch /tmp/$1.stop"
   eventually 120 "load $1 ends" in_client "[ -e /tmp/$1.done ]"
   read -r load_requests load_failed load_retried load_stall < <(in_client "cat /tmp/$1.log" |
     awk '{n++; if ($2 !~ /^20/) failed++; if ($NF == 1) retried++; if ($3 > max) max = $3} END {printf "%d %d %d %.2f\n", n, failed, retried, max}')
+  read -r reads unread wrong < <(in_client "cat /tmp/$1.reads" | awk '{n[$2]++} END {print NR, n["failed"] + 0, n["wrong"] + 0}')
+  [ "$wrong" = 0 ] || die "$wrong reads did not return the value that had just been written"
+  load_failed=$((load_failed + unread))
+  echo "$1 $load_requests $reads $load_failed $load_retried" >> "$work/loads"
+  load_verify "$1"
+  in_client "cat /tmp/$1.log" > "$work/load"
+  seen "writes a second: $(timeline < "$work/load")"
+  picture "$work/load" "$work/marks" > "$work/picture.$drill"
+  seen "load: $load_requests writes, $reads reads, $load_failed failed, $load_retried needed the one retry, slowest $load_stall s, acknowledged and lost: $load_lost"
+}
+
+# Reads every acknowledged key of a load back; sets load_lost
+# Lost is a key that a store says is not there or has another value. One that nobody answers for within a minute counts too.
+load_verify() { # NAME
   read -r load_lost load_lost_keys < <(feed_client "cat > /tmp/verify.sh; sh /tmp/verify.sh $1 $(service_url)" << 'Y'
 name=$1 base=$2/v1/kv/load/$1 lost=0 keys=''
 awk '$2 ~ /^20/ {print $1}' /tmp/$name.log > /tmp/$name.acked
@@ -138,10 +160,6 @@ rm -f /tmp/$name.read.*
 echo "$lost $keys"
 Y
 )
-  in_client "cat /tmp/$1.log" > "$work/load"
-  seen "writes a second: $(timeline < "$work/load")"
-  picture "$work/load" "$work/marks" > "$work/picture.$drill"
-  seen "load: $load_requests writes, $load_failed failed, $load_retried needed the one retry, slowest $load_stall s, acknowledged and lost: $load_lost"
 }
 
 load_clean() { # NAME: fails when a request failed or a write was lost

@@ -7,6 +7,7 @@ built_version=$(sed -n 's:.*<revision>\(.*\)</revision>.*:\1:p' pom.xml)
 TEST_TOOLS=${TEST_TOOLS:-}
 namespace=ashlar
 own_cluster='' own_argocd=''
+export KUBECTL=kubectl # for programs that the drills start
 
 k() { kubectl "$@"; }
 kn() { kubectl -n "$namespace" "$@"; }
@@ -27,6 +28,7 @@ environment_up() {
   export KUBECONFIG
   if [ -n "$own_cluster" ]; then
     kubectl() { "$TEST_TOOLS/cluster/cluster" kubectl "$@"; } # of the cluster's version
+    KUBECTL="$TEST_TOOLS/cluster/cluster kubectl"
   else
     command -v kubectl > /dev/null || die "kubectl is needed"
   fi
@@ -83,12 +85,28 @@ images_up() {
   say "images built and pushed ($image_mode) in $((SECONDS - began)) s"
 }
 
-# retag IMAGE FROM TO: the same image under another tag, by the registry's own interface
+# retag IMAGE FROM TO [VARIABLE=VALUE]: the same image under another tag, by the registry's own interface. A variable
+# makes it a version that behaves differently.
 retag() {
-  local scheme=https type
+  local scheme=https type registry=${PUSH_REGISTRY:-$REGISTRY}
   [ "${PLAIN_HTTP:-false}" != true ] || scheme=http
-  local base=$scheme://${PUSH_REGISTRY:-$REGISTRY}/v2/$1/manifests
+  local host=$scheme://${registry%%/*}
+  local base=$host/v2${registry#"${registry%%/*}"}/$1/manifests
   local accept='application/vnd.docker.distribution.manifest.v2+json, application/vnd.oci.image.manifest.v1+json'
   type=$(curl -fsS -H "Accept: $accept" -o "$work/manifest" -w '%{content_type}' "$base/$2")
+  [ -z "${4:-}" ] || add_variable "$host" "${base%/manifests}/blobs" "$4"
   curl -fsS -X PUT -H "Content-Type: $type" --data-binary "@$work/manifest" -o /dev/null "$base/$3"
+}
+
+# Uploads the configuration of the image in $work/manifest with one more variable, and names it there.
+add_variable() { # HOST-URL BLOBS-URL VARIABLE=VALUE
+  local config digest upload
+  config=$(grep -o '"config":{[^}]*}' "$work/manifest") || die "not the manifest of one platform: build the images with PLATFORMS=linux/amd64"
+  curl -fsSL "$2/$(grep -o 'sha256:[0-9a-f]*' <<< "$config")" | sed "s|\"Env\":\[|&\"$3\",|" > "$work/config"
+  digest=sha256:$(sha256sum < "$work/config" | cut -d ' ' -f 1)
+  upload=$(curl -fsS -X POST -D - -o /dev/null "$2/uploads/" | tr -d '\r' | awk 'tolower($1) == "location:" {print $2}')
+  [[ $upload == http* ]] || upload=$1$upload
+  [[ $upload == *\?* ]] && upload+='&' || upload+='?'
+  curl -fsS -X PUT -H 'Content-Type: application/octet-stream' --data-binary "@$work/config" -o /dev/null "${upload}digest=$digest"
+  sed -i -e "s|\(\"config\":{[^}]*\)sha256:[0-9a-f]*|\1$digest|" -e "s|\(\"config\":{[^}]*\"size\":\)[0-9]*|\1$(wc -c < "$work/config")|" "$work/manifest"
 }

@@ -26,6 +26,7 @@ deploy_up() {
   git init -q -b main "$(deployed)"
   git -C "$(deployed)" config user.name e2e
   git -C "$(deployed)" config user.email e2e@localhost
+  git -C "$(deployed)" config commit.gpgSign false
   git -C "$(deployed)" remote add origin "$GIT_PUSH_URL"
   # a repository that was used before goes on from where it is
   if git -C "$(deployed)" fetch -q origin main 2> /dev/null; then git -C "$(deployed)" reset -q --soft FETCH_HEAD; fi
@@ -103,8 +104,51 @@ revert_to() {
 }
 
 # The rollout commands as their user runs them, in the deployed repository.
-rollout() {
-  local looks=kubectl
-  [ -z "$own_cluster" ] || looks="$TEST_TOOLS/cluster/cluster kubectl"
-  (cd "$(deployed)" && KUBECTL=$looks "$repository/bin/rollout" "$@") 2>&1
+rollout() { (cd "$(deployed)" && "$repository/bin/rollout" "$@") 2>&1; }
+
+all_stores_run() { # TAG
+  local i
+  for i in 0 1 2; do
+    [[ $(pod_field "store-$i" '{.spec.containers[0].image}') == *:$1 ]] || die "store-$i does not run $1"
+  done
+}
+
+# An automatic release of a bad version: it is reverted for this reason, and only store-2 has ever run it.
+release_is_reverted() { # TAG REASON-PATTERN
+  local old others began reason
+  old=$(current_version store) others=$(pod_field store-0 '{.metadata.uid}')$(pod_field store-1 '{.metadata.uid}') began=$(now_ms)
+  ! AUTO=1 SOAK=60 rollout release "$1" || die "$1 was not reverted"
+  reason=$(git -C "$(deployed)" log -1 --format=%b origin/main | sed -n 1p)
+  [[ $reason =~ $2 ]] || die "the newest commit has another reason: $reason"
+  wait_app store 300
+  all_stores_run "$old"
+  [ "$(pod_field store-0 '{.metadata.uid}')$(pod_field store-1 '{.metadata.uid}')" = "$others" ] || die "another store was restarted"
+  seen "all stores on $old again $(ms_since "$began") after the command. $reason"
+}
+
+# Builds the images of an earlier commit with that commit as their tag, and removes the running cluster. The deployed
+# repository gets a commit with the manifests of that release, and then the parameters, not yet committed.
+replace_by_release() { # COMMIT
+  local source=target/released-$1
+  [ -d "$source" ] || { mkdir -p "$source" && git archive "$1" | tar x -C "$source"; }
+  make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE= \
+    ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} > "$work/released" 2>&1 || die "no images of $1: $(tail -3 "$work/released")"
+  ka delete applications.argoproj.io ashlar store coordinator > /dev/null
+  delete_namespace
+  rm -r "$(deployed)/gitops"
+  git archive "$1" gitops | tar x -C "$(deployed)"
+  push "The manifests of $1"
+  # An installation that began on `partitioned` of an earlier release stays with that folder.
+  [ "$ENVIRONMENT" = rolling ] || stated=overlays/$ENVIRONMENT strategies=overlays
+  parameter registry "$REGISTRY"
+  parameter repoURL "$GIT_URL"
+  set_version store "$1"
+  set_version coordinator "$1"
+}
+
+start_release() {
+  push "Deploy the earlier release"
+  k apply --server-side --force-conflicts -k "$(deployed)/gitops/bootstrap" > /dev/null
+  eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
+  wait_services
 }

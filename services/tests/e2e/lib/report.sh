@@ -22,13 +22,30 @@ seen() {
   echo "$(date +%s) $line" >> "$work/marks"
 }
 
+# look_for SENTENCE: what the next step shows to somebody who watches
+look_for() { printf '\nLook for: %s\n\n' "$*"; }
+
+drills_exist() { # NAME...
+  local name
+  for name; do
+    [ -f "services/tests/e2e/drills/$name.sh" ] || { echo "e2e: no drill $name; there are: $(ls services/tests/e2e/drills | sed -n 's/\.sh$//p' | tr '\n' ' ')" >&2; exit 2; }
+  done
+}
+
+run_drill() { # NAME
+  drill_begin "$1"
+  . "services/tests/e2e/drills/$drill.sh"
+  drill_end
+  eventually 300 "full strength after $drill" strong
+}
+
 drill_begin() {
   drill=$1 drill_started=$(now_ms)
   say "drill  $drill"
   : > "$work/marks"
   {
     printf '## %s\n\n' "$drill"
-    sed -n '/^[^#]/q;s/^# \{0,1\}//p' "services/tests/e2e/drills/$drill.sh"
+    sed -n '/^[^#]/q;/^# shellcheck/d;s/^# \{0,1\}//p' "services/tests/e2e/drills/$drill.sh"
     printf '\n*%s, commit %s, Kubernetes %s, environment %s, %s images, load average of the machine %s*\n\n' "$(date -u '+%Y-%m-%d %H:%M')" \
       "$(git rev-parse --short HEAD)" "$kubernetes_version" "$ENVIRONMENT" "$image_mode" "$(cut -d' ' -f1 /proc/loadavg)"
   } > "$work/report.$drill"

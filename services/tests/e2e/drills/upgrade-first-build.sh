@@ -1,0 +1,51 @@
+# shellcheck shell=bash disable=SC1091,SC2015,SC2154 # sourced by ../run
+# A cluster of the first release (its manifests, images and settings of Argo CD) gets the new ones by one push, under load: no request fails and
+# no write is lost. Then the steps of docs/operations/upgrade.md: the old settings go, and `make switch` works.
+released=52d9217
+client_up
+store_version=$(current_version store) coordinator_version=$(current_version coordinator)
+replace_by_release "$released"
+parameter environment "$ENVIRONMENT"
+start_release
+put "$(service_url)" drill/upgrade kept
+load_start upgrade
+
+# what a merge gives: the new manifests, the own parameters
+cp "$(deployed)/gitops/parameters/parameters.yaml" "$work/parameters.yaml"
+rm -r "$(deployed)/gitops"
+cp -r gitops "$(deployed)/"
+cp "$work/parameters.yaml" "$(deployed)/gitops/parameters/"
+set_version store "$store_version"
+set_version coordinator "$coordinator_version"
+push "The new release"
+began=$(now_ms)
+fewest_serving 600
+wait_services
+for pod in store-{0,1,2} coordinator-{0,1,2}; do
+  [[ $(pod_field "$pod" '{.spec.containers[0].image}') != *:"$released" ]] || die "$pod runs the first release"
+done
+seen "Synced and Healthy $(ms_since "$began") after the push; at least $fewest stores served all the time"
+eventually 60 "full strength" strong
+
+# the steps of the upgrade guide
+follows_current() {
+  local path
+  path=$(ka get applications.argoproj.io store -o 'jsonpath={.spec.source.path}')
+  [ "$path" = gitops/overlays/current/store ] || { echo "it follows $path"; return 1; }
+}
+sed -n '/^    kubectl/,/^$/p' docs/operations/upgrade.md | sed -n 's/^    //p' > "$work/steps"
+follow "$ENVIRONMENT"
+without_tokens
+parameter environment current
+push "Follow gitops/overlays/current"
+pods=$(pods_and_restarts)
+(cd "$(deployed)" && . "$work/steps" > /dev/null)
+left=$(ka get configmap argocd-cm -o yaml | grep -c resource.customizations.health || true)
+[ "$left" = 0 ] || die "$left health checks of the first release are left in Argo CD"
+[ -z "$(kn get jobs -o name | grep -v backup || true)" ] || die "left: $(kn get jobs -o name)"
+eventually 120 "Argo CD follows gitops/overlays/current" follows_current
+wait_services
+[ "$(pods_and_restarts)" = "$pods" ] || die "a pod was restarted by it"
+load_clean upgrade
+reads "$(service_url)" drill/upgrade kept
+seen "the settings and Jobs of the first release are gone, no pod was restarted by it"
