@@ -91,7 +91,7 @@ publish: chart images
 
 # The command line has a stamp of its own: a change there builds no service again.
 NATIVE_CLI := services/tools/cli/target/ashlar
-CLI_MODULES := services/tools/cli services/lib/client services/lib/common
+CLI_MODULES := services/tools/cli services/lib/backup services/lib/client services/lib/common
 CLI_SOURCES := pom.xml $(CLI_MODULES:%=%/pom.xml) $(shell find $(CLI_MODULES:%=%/src/main) -type f)
 $(NATIVE_CLI): $(CLI_SOURCES) bin/native | $(STAMP)
 	JAVA_HOME="$(JDK)" bin/native cli $(if $(NATIVE_LEVEL),-O$(NATIVE_LEVEL))

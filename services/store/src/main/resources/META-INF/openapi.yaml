@@ -395,6 +395,8 @@ paths:
       operationId: backup
       summary: All shards as one file
       tags: [cluster]
+      parameters:
+        - {name: compact, in: query, schema: {type: boolean}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
       responses:
         '200':
           description: The file; a body that breaks off is no backup
