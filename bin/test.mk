@@ -31,10 +31,11 @@ test-campaigns: build
 	$(call tagged,campaign)
 
 # ASHLAR_LAST_RELEASE names a built checkout of the last release; without it, that commit is built from git history.
+# MIGRATION_MIB is the size of the data that is migrated under faults.
 test-release: build
 	$(CLEAR_REPORTS)
 	ASHLAR_LAST_RELEASE=$${ASHLAR_LAST_RELEASE:-$$(JAVA_HOME="$(JDK)" bin/build-release)} && export ASHLAR_LAST_RELEASE && \
-	  $(call tagged,release)
+	  $(call tagged,release) $(if $(MIGRATION_MIB),-Dashlar.migration.mib=$(MIGRATION_MIB))
 
 # MODULE is a module, or one of the packages that share a module.
 MODULE_OF_access := server
