@@ -16,7 +16,7 @@
 #   wait      take another sample
 #   promote   all pods were ready for `soak` seconds, and the updated ones did no worse than the others
 #   revert    the new version is at fault
-#   hold      no soak was possible for `limit` seconds, and the new version is not to blame
+#   hold      no soak was possible for `limit` seconds, or the other pods fail; the new version may not be to blame
 
 BEGIN {
   MIN_REQUESTS = 50     # on each side; with fewer, refusals and latency are noise
@@ -70,6 +70,9 @@ function verdict(    fault, soaked) {
   if ((fault = health_fault()) != "" || (fault = traffic_fault()) != "") return "revert " fault
   soaked = first ? at[last] - at[first] : 0
   if (first && soaked >= soak) {
+    # Requests are counted where clients send them, so an updated leader may fail only those of the other pods.
+    if (failed["other"] >= MIN_ERRORS && share(failed, "other") > FAILED_MAX)
+      return "hold the other pods failed " failed["other"] " of " requests["other"] " requests, and an updated leader may be the cause"
     # Only the whole soak counts for latency: a JVM is slow while it warms up.
     if (comparable() && p90["updated"] > LATENCY_FACTOR * p90["other"] && p90["updated"] > p90["other"] + LATENCY_MARGIN)
       return sprintf("revert the updated pods have a p90 latency of %.0f ms, the others of %.0f ms", 1000 * p90["updated"], 1000 * p90["other"])

@@ -21,6 +21,9 @@ auto_release() { # VERSION
   fi
   start_release "$1"
   if [ "$partition" = 0 ] && [ "$(last_step)" != 'promote 0 auto' ]; then return; fi
+  # A revert goes back to before the newest commit of make release, so that must be the commit which set this version.
+  git log -1 --format=%B -- "$version_file" | grep -qxF "Rollout: $service release $1" ||
+    die "$service $1 was not set by $make release, or $version_file has changed since, so it cannot be reverted automatically. Nothing was changed; go on with $make promote"
   while :; do
     say "judging $service $version at partition $partition"
     judge

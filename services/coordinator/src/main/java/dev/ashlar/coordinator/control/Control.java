@@ -101,6 +101,7 @@ public final class Control {
     public CompletableFuture<RegisterResponse> register(RegisterRequest request) {
         Session leading = leading();
         ClusterState state = initialized();
+        shutdown.storeIsBack();
         if (request.dataFormat() < state.meta().formatVersion()) {
             throw new ApiException(
                     ErrorCode.CONFLICT,

@@ -25,6 +25,11 @@ public final class Shutdown {
         return seen;
     }
 
+    /** Must be called when a store registers: the cluster runs again. */
+    public synchronized void storeIsBack() {
+        seen = false;
+    }
+
     /** Whether the last call of {@link #storesGone} found them gone, less than {@link StoreStop#GONE_MS} ago. */
     public synchronized boolean seenLately(long nowMs) {
         return seen && nowMs - seenMs < StoreStop.GONE_MS;

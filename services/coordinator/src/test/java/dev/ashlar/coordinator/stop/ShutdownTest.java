@@ -30,5 +30,9 @@ class ShutdownTest {
 
         shutdown.storesGone(SILENCE, false, ELECTED + 1);
         assertThat(shutdown.seenLately(ELECTED + 1)).isFalse();
+
+        shutdown.storesGone(SILENCE, true, ELECTED + 2);
+        shutdown.storeIsBack();
+        assertThat(shutdown.seenLately(ELECTED + 2)).isFalse();
     }
 }

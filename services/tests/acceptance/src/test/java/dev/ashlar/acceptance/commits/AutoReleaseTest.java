@@ -89,6 +89,17 @@ class AutoReleaseTest {
     }
 
     @Test
+    void releaseThatWasEditedByHandIsNotJudgedSinceItsRevertWouldUndoAnother() throws Exception {
+        installation.run("WAIT=0 bin/rollout release 2.0.0");
+        installation.run(
+                "echo '# mine' >> gitops/overlays/rolling/store/version.yaml; git commit -qam Mine; git push -q");
+
+        assertThat(installation.run(RELEASE + "; [ $? = 1 ]"))
+                .contains("cannot be reverted automatically")
+                .doesNotContain("judging");
+    }
+
+    @Test
     void releaseThatCannotBeJudgedIsRefusedBeforeItsCommit() throws Exception {
         assertThat(installation.refused(RELEASE.replace("SOAK=1", "SOAK=1m"))).contains("SOAK is a number");
         assertThat(installation.refused(RELEASE.replace("AUTO=1", "AUTO=yes"))).contains("AUTO is 1 or 0");

@@ -100,6 +100,7 @@ class CanaryVerdictTest {
                         p -> p.failed = p.canary ? 2 : 0,
                         "revert the updated pods failed 12 of 612"),
                 row("as many as the others", 60, p -> p.failed = 3, GOOD),
+                row("only the others fail often", 60, p -> p.failed = p.canary ? 0 : 30, "hold the other pods failed"),
                 row("all stores fail often", 60, p -> p.failed = 30, "revert the updated pods failed"),
                 row(
                         "few requests, all failed",
