@@ -500,6 +500,7 @@ paths:
       parameters:
         - {name: backup, in: query, required: true, description: Tells the backup from others, schema: {type: string, minLength: 1, maxLength: 100}}
         - {name: check, in: query, description: Only tell whether the cluster would take the rows, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: end_leases, in: query, description: 'Ends the leases of clients that came early, and deletes their keys. Otherwise a lease refuses the restore', schema: {$ref: '#/components/schemas/Flag'}}
       requestBody:
         required: false
         content:

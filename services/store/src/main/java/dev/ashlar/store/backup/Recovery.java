@@ -195,7 +195,7 @@ public final class Recovery {
             }
             try (KvView view = machine.view()) {
                 ShardSummary summary =
-                        backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, false), out));
+                        backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, true), out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may lack much)" : "") + ", log end "

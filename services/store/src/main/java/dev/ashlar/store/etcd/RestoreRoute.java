@@ -54,9 +54,10 @@ class RestoreRoute {
     }
 
     private void handle(HttpServerRequest request, String keyspace) {
-        QueryString query = QueryString.parse(request.query(), Set.of("backup", "check"));
+        QueryString query = QueryString.parse(request.query(), Set.of("backup", "check", "end_leases"));
         String backup = query.text("backup");
         boolean onlyCheck = query.flag("check");
+        boolean endsLeases = query.flag("end_leases");
         if (backup.isEmpty() || backup.length() > BACKUP_CHARS_MAX) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -70,6 +71,7 @@ class RestoreRoute {
                 body -> calls.guarded(request, () -> {
                     Restoration part = rows(body, backup).toBuilder()
                             .setOnlyCheck(onlyCheck)
+                            .setEndsLeases(endsLeases)
                             .build();
                     restore(keyspace, part, actor)
                             .onSuccess(done ->

@@ -187,7 +187,8 @@ final class KeyWriter implements AutoCloseable {
         }
         boolean isEqual = there.ok()
                 && Arrays.equals(there.body(), item.value())
-                && there.header("Content-Type").equals(item.contentType());
+                && there.header("Content-Type").equals(item.contentType())
+                && (item.ttlMs() > 0 || there.header("Ashlar-Expires-In-Ms").isEmpty());
         // A key with a ttl has expired since, or a client that came early has renewed it: its value is the newer one.
         boolean isRenewed = item.ttlMs() > 0
                 && (!there.ok() || !there.header("Ashlar-Expires-In-Ms").isEmpty());

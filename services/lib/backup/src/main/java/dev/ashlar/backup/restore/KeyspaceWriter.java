@@ -42,12 +42,16 @@ final class KeyspaceWriter {
     private final ApiClient stores;
     private final String name;
     private final String backup;
+    private final boolean endsLeases;
     private final Optional<BackupItem> limits;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     /** Users, leases and the revision, which follow the keys. */
     private final List<byte[]> lastRows = new ArrayList<>();
 
-    KeyspaceWriter(ApiClient stores, BackupHeader header, String name, Optional<BackupItem> limits) {
+    /** @param endsLeases whether the leases of clients that came early are ended, instead of refusing the restore */
+    KeyspaceWriter(
+            ApiClient stores, BackupHeader header, String name, Optional<BackupItem> limits, boolean endsLeases) {
+        this.endsLeases = endsLeases;
         this.stores = stores;
         this.name = name;
         this.backup = header.clusterId() + "." + header.createdMs();
@@ -60,7 +64,7 @@ final class KeyspaceWriter {
      * @param resumes whether the keyspace may have what an earlier restore of this backup has written
      */
     Check check(boolean resumes) throws InterruptedException {
-        Answer response = stores.send(post((resumes ? backup : "none.0") + "&check=true", new byte[0]));
+        Answer response = sendFirst((resumes ? backup : "none.0") + "&check=true");
         if (response.ok() || response.status() == 404) {
             return response.ok() ? new Check.Accepted() : new Check.Missing();
         }
@@ -79,7 +83,16 @@ final class KeyspaceWriter {
                             + limits.get().keyspaceRequestsPerS();
             stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
         }
-        stores.ask(post(backup, new byte[0]));
+        Answer response = sendFirst(backup);
+        if (!response.ok()) {
+            throw Problem.of(response);
+        }
+    }
+
+    /** Sends a request without rows. A store of release 0.1.0 refuses the parameter that it does not know. */
+    private Answer sendFirst(String query) throws InterruptedException {
+        Answer response = stores.send(post(query + (endsLeases ? "&end_leases=true" : ""), new byte[0]));
+        return endsLeases && response.status() == 400 ? stores.send(post(query, new byte[0])) : response;
     }
 
     void add(byte[] row) throws InterruptedException {

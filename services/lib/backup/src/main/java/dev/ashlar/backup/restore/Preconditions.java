@@ -6,8 +6,10 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.EtcdRow;
@@ -81,6 +83,7 @@ final class Preconditions {
     /** Memory: the names of the keys of {@code default}, with a hash of each value. */
     private static void requireNoKeyTwice(Path file, Contents backup) throws IOException {
         Map<String, ByteBuffer> etcdKeys = new HashMap<>();
+        Set<String> leased = new HashSet<>();
         Contents.read(file, (item, keyspace) -> {
             EtcdRow row = new EtcdRow(item.value());
             Optional<String> name = item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey()
@@ -88,13 +91,18 @@ final class Preconditions {
                     : Optional.empty();
             if (name.isPresent()) {
                 etcdKeys.put(name.get(), hash(row.value()));
+                if (row.lease() != 0) {
+                    leased.add(name.get());
+                }
             }
         });
         Contents.read(file, (item, keyspace) -> {
             ByteBuffer other = item.isOfKeyspace() ? null : etcdKeys.get(item.key());
-            if (other != null && !other.equals(hash(item.value()))) {
+            if (other != null
+                    && (item.ttlMs() > 0 || leased.contains(item.key()) || !other.equals(hash(item.value())))) {
                 throw new RefusedException("the backup has " + backup.header().shards() + " shards, and the key "
-                        + item.key() + " has one value in /v1/kv and another in etcd's keyspace default. With one shard"
+                        + item.key()
+                        + " has one value or expiry in /v1/kv and another in etcd's keyspace default. With one shard"
                         + " both APIs share their keys, so one value would be lost; nothing was changed. Restore into a"
                         + " cluster with more than one shard.");
             }

@@ -94,15 +94,24 @@ public final class Restore {
         for (var entry : writers().entrySet()) {
             String name = entry.getKey();
             switch (entry.getValue().check(isOfWholeCluster() || options.resumes())) {
-                case Check.Accepted _ when isRunning -> leaveAlone(name, "");
+                // A keyspace that only this backup may continue has a part of it, and is closed until it has the rest.
+                case Check.Accepted _
+                when isRunning && entry.getValue().check(false) instanceof Check.Accepted ->
+                    leaveAlone(name, "", separates);
                 case Check.Accepted _, Check.Missing _ -> keyspaces.put(name, entry.getValue());
                 case Check.NotYet(String why) -> {
                     return Optional.of(refusal(name, why));
                 }
-                case Check.InUse(String why) -> leaveAlone(name, why);
+                case Check.InUse(String why) -> leaveAlone(name, why, separates);
             }
         }
         if (backup.sharesKeys() && (separates || !keyspaces.containsKey(Contents.DEFAULT))) {
+            int leased = skipLeasedKeys();
+            if (leased > 0) {
+                notes.accept("keys with a lease are not written to /v1/kv, where they would outlive it: " + leased);
+            }
+        } else if (backup.sharesKeys() && options.resumes()) {
+            // Their rows bring them with their leases, unless the restore had finished and the leases have ended since.
             skipLeasedKeys();
         }
         if (separates && backup.keysOfDefault() == 0) {
@@ -207,15 +216,20 @@ public final class Restore {
     }
 
     private KeyspaceWriter writer(String name, Optional<BackupItem> limits) {
-        return new KeyspaceWriter(stores, backup.header(), name, limits);
+        return new KeyspaceWriter(stores, backup.header(), name, limits, isOfWholeCluster());
     }
 
     /** A keyspace is in use. Only the missing keys of {@code /v1/kv} can be restored beside it. */
-    private void leaveAlone(String name, String why) {
+    private void leaveAlone(String name, String why, boolean separates) {
         if (!options.resumes() || !isOfWholeCluster()) {
             throw new RefusedException(refusal(name, why));
         }
-        boolean hasOwnKeys = !(name.equals(Contents.DEFAULT) && backup.sharesKeys())
+        boolean comesThroughKv = name.equals(Contents.DEFAULT) && backup.sharesKeys() && !separates;
+        if (comesThroughKv && backup.keysOfDefault() > 0) {
+            notes.accept("the keyspace default is in use, so it keeps its revision, users and leases, and gets only the"
+                    + " keys that /v1/kv can write");
+        }
+        boolean hasOwnKeys = !comesThroughKv
                 && backup.keyspaces().stream().anyMatch(saved -> saved.name().equals(name) && saved.keys() > 0);
         if (hasOwnKeys) {
             conflicts.add("the keyspace " + name + " has other data or clients, and got none of its keys");
@@ -227,8 +241,8 @@ public final class Restore {
                 + " of etcd's API, which this cluster does not take. Nothing was sent: " + why;
     }
 
-    /** Through {@code /v1/kv} alone these keys would come back without their leases, and never expire. */
-    private void skipLeasedKeys() throws IOException {
+    /** Through {@code /v1/kv} alone these keys would come back without their leases, and never expire. Returns their number. */
+    private int skipLeasedKeys() throws IOException {
         Set<String> leased = new HashSet<>();
         Contents.read(file, (item, keyspace) -> {
             EtcdRow row = new EtcdRow(item.value());
@@ -236,9 +250,8 @@ public final class Restore {
                 row.name().ifPresent(leased::add);
             }
         });
-        if (skipped.addAll(leased)) {
-            notes.accept("keys with a lease are not written to /v1/kv, where they would outlive it: " + leased.size());
-        }
+        skipped.addAll(leased);
+        return leased.size();
     }
 
     /** ETags and fencing tokens of the lost cluster must not repeat. A cluster that is not finalized cannot do that. */

@@ -169,8 +169,42 @@ class RestoreTest {
         Restore.Result result = restore(backup(SHARED), RESUME);
 
         assertThat(result.conflicts()).singleElement().asString().contains("the key config");
-        assertThat(cluster.keys).isEqualTo(Map.of("config", "changed", "leader", "n1"));
+        assertThat(cluster.keys)
+                .as("the leased key comes only as a row, with its lease")
+                .isEqualTo(Map.of("config", "changed"));
+        assertThat(cluster.writes).contains("default: key key");
         assertThat(cluster.writes).as("the keyspace is opened again").endsWith("default: lease revision");
+    }
+
+    @Test
+    void aKeyThatExpiresInOnlyOneApiIsNotMerged() {
+        assertThatThrownBy(() -> restore(backup(1, 3, item("a", "1"), keyRow("a", "1", 7), revisionRow(2)), PLAIN))
+                .hasMessageContainingAll("the key a", "expiry");
+        assertThatThrownBy(
+                        () -> restore(backup(1, 3, item("a", "1", 5_000), keyRow("a", "1", 0), revisionRow(2)), PLAIN))
+                .hasMessageContainingAll("the key a", "expiry");
+    }
+
+    @Test
+    void aKeyspaceThatAResumeHasBegunOnARunningClusterIsFinishedByTheNext() throws Exception {
+        cluster.keyspacesInUse.add("default");
+        cluster.keyspacesBegun.add("a");
+
+        restore(backup(item("k", "1"), BackupItem.keyspace("a", 0, 0), keyRow("k", "v", 0), revisionRow(2)), RESUME);
+
+        assertThat(cluster.writes).endsWith("a: key", "a: revision");
+    }
+
+    @Test
+    void aDefaultThatIsInUseAndHasKeysOfItsOwnIsAConflict() throws Exception {
+        cluster.shards = 3;
+        cluster.keyspacesInUse.add("default");
+
+        assertThat(restore(backup(SHARED), new Restore.Options(true, true, TIMEOUT))
+                        .conflicts())
+                .singleElement()
+                .asString()
+                .contains("keyspace default");
     }
 
     @Test

@@ -83,6 +83,9 @@ public final class BackupReader {
      * clients such as APISIX keep 14 digits of a number.
      */
     public static long revisionAfter(long saved, long nowMs) {
+        if (saved >= CLOCK_MAX && nowMs * 1_000 > saved) {
+            return nowMs * 1_000; // Release 0.1.0 continued a restored keyspace at the time in microseconds.
+        }
         long byClock = (nowMs - CLOCK_START_MS) * REVISIONS_PER_MS;
         return byClock > Math.max(saved, REVISIONS_APART) && byClock < CLOCK_MAX ? byClock : revisionAfter(saved);
     }

@@ -24,7 +24,8 @@ import dev.ashlar.etcd.proto.SavedRow;
  *       {@code --mark-compacted}.
  *   <li>{@code /v1/kv} may write a key of the backup before or after its row arrives, to give it its content type. That is
  *       one key. Until the restore ends, {@code /v1/kv} sees only the keys that it has written.
- *   <li>Clients that came before the restore do not block it ({@link EarlyClients}). All leases begin at its end.
+ *   <li>Clients that came before the restore do not block it, if it may end their leases ({@link EarlyClients}). All
+ *       leases begin at its end.
  * </ol>
  */
 final class Restore {
@@ -61,7 +62,8 @@ final class Restore {
         }
         KeyspaceCounters found = keyspace.counters;
         if (part.getBackup().isEmpty() || !part.getBackup().equals(found.getBackup())) {
-            if (found.getRestoring() || !auth.equals(AuthRow.getDefaultInstance())) {
+            boolean keepsLeases = !part.getEndsLeases() && keyspace.leaseCount(1) > 0;
+            if (found.getRestoring() || keepsLeases || !auth.equals(AuthRow.getDefaultInstance())) {
                 throw EtcdError.HAS_KEYS.exception();
             }
             EarlyClients early = EarlyClients.of(keyspace).orElseThrow(EtcdError.HAS_KEYS::exception);

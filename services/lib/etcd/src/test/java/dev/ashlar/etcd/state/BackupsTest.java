@@ -75,9 +75,26 @@ class BackupsTest {
         apply(
                 keyspace,
                 KeyspaceCommand.newBuilder()
-                        .setRestoration(
-                                Restoration.newBuilder().addAllRows(part).setBackup("one")),
+                        .setRestoration(Restoration.newBuilder()
+                                .addAllRows(part)
+                                .setBackup("one")
+                                .setEndsLeases(true)),
                 nowMs);
+    }
+
+    /** As from the command line of release 0.1.0, and for the snapshot of one keyspace. */
+    @Test
+    void aLeaseRefusesARestoreThatMayNotEndIt() throws IOException {
+        apply(
+                restored,
+                KeyspaceCommand.newBuilder()
+                        .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(9)),
+                1);
+        KeyspaceCommand.Builder first = KeyspaceCommand.newBuilder()
+                .setRestoration(Restoration.newBuilder().setBackup("one"));
+
+        assertThatThrownBy(() -> apply(restored, first, 1)).hasMessageContaining("has other data");
+        assertThat(restored.leaseCount(9)).isEqualTo(1);
     }
 
     private void fill() throws IOException {
