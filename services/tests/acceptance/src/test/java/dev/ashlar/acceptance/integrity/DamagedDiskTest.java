@@ -75,7 +75,8 @@ class DamagedDiskTest {
         Map<String, String> written = new HashMap<>();
         ServerProcess store = cluster.stores().getFirst();
         for (int i = 0; i < KEYS; i++) {
-            byte[] bytes = new byte[600];
+            // Above 1 KiB a value is stored once, so a read needs the block whose byte is flipped.
+            byte[] bytes = new byte[900];
             random.nextBytes(bytes);
             String value = Base64.getEncoder().encodeToString(bytes);
             String key = "key-" + i;
