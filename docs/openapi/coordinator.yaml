@@ -173,6 +173,13 @@ paths:
       summary: "All shards as one file, passed on from a store"
       tags:
       - cluster
+      parameters:
+      - name: compact
+        in: query
+        schema:
+          type: boolean
+        description: "Saves a key that both APIs share once, which release 0.1.0 cannot\
+          \ read"
       responses:
         "200":
           description: The file; a body that breaks off is no backup
@@ -558,6 +565,7 @@ components:
           - disk_full
           - stale
           - timeout
+          - keyspace_full
     StoreName:
       type: string
       pattern: "^[A-Za-z0-9_-]{1,63}$"
@@ -729,6 +737,8 @@ components:
         revision:
           type: integer
           format: int64
+        data:
+          $ref: "#/components/schemas/ShardFormat"
     ReplicaInfo:
       type: object
       required:
@@ -861,6 +871,14 @@ components:
         leader_changes:
           type: integer
           format: int32
+    ShardFormat:
+      type: object
+      properties:
+        format:
+          type: integer
+          format: int32
+        migration:
+          type: string
     StoreLoad:
       type: object
       properties:

@@ -171,6 +171,8 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
     delete:
       operationId: delete
       summary: Delete a key
@@ -458,6 +460,8 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
   /v1/watch:
     get:
       operationId: watch
@@ -771,6 +775,13 @@ paths:
       summary: All shards as one file
       tags:
       - cluster
+      parameters:
+      - name: compact
+        in: query
+        schema:
+          type: boolean
+        description: "Saves a key that both APIs share once, which release 0.1.0 cannot\
+          \ read"
       responses:
         "200":
           description: The file; a body that breaks off is no backup
@@ -861,10 +872,10 @@ paths:
                     items:
                       $ref: "#/components/schemas/Keyspace"
                   problems:
-                    description: Declarations of keyspaces that cannot be read
                     type: array
                     items:
                       type: string
+                    description: Declarations of keyspaces that cannot be read
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -999,6 +1010,12 @@ paths:
       - name: check
         in: query
         description: Only tell whether the cluster would take the rows
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: end_leases
+        in: query
+        description: "Ends the leases of clients that came early, and deletes their\
+          \ keys. Otherwise a lease refuses the restore"
         schema:
           $ref: "#/components/schemas/Flag"
       requestBody:
@@ -1305,6 +1322,13 @@ components:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
+    full:
+      description: "The keyspace default has reached its quota; nothing was changed:\
+        \ keyspace_full"
+      content:
+        application/problem+json:
+          schema:
+            $ref: "#/components/schemas/Problem"
     unknown:
       description: "The outcome is unknown, the write may take effect or not: timeout"
       content:
@@ -1430,6 +1454,7 @@ components:
           - disk_full
           - stale
           - timeout
+          - keyspace_full
         owner:
           type: string
           description: Who holds the lock; with locked
@@ -1470,6 +1495,10 @@ components:
           - string
           - "null"
           description: For the next page; null on the last
+        omitted:
+          type: boolean
+          description: True when the page passed over keys of etcd's API that /v1/kv
+            could not have written; otherwise absent
     Item:
       type: object
       required:
@@ -1492,6 +1521,11 @@ components:
           type: integer
           format: int64
           description: What is left of its time to live; not there when it has none
+        lease_expires_in_ms:
+          type: integer
+          format: int64
+          description: What is left of its lease of etcd's API; not there when it
+            has none
     RangeDeleted:
       type: object
       required:
@@ -2022,6 +2056,8 @@ components:
         revision:
           type: integer
           format: int64
+        data:
+          $ref: "#/components/schemas/ShardFormat"
     ReplicaInfo:
       type: object
       required:
@@ -2169,6 +2205,14 @@ components:
         leader_changes:
           type: integer
           format: int32
+    ShardFormat:
+      type: object
+      properties:
+        format:
+          type: integer
+          format: int32
+        migration:
+          type: string
     StoreLoad:
       type: object
       properties:
