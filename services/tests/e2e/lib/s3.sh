@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run, and sets variables for the drills
 # S3-compatible storage for the test cluster: SeaweedFS on this machine (WEED names its program). It checks signatures.
 
 s3_server=''

@@ -32,7 +32,7 @@ class SettingsPageTest {
     @Test
     void everyVariableThatTheProductReadsIsOnThePage() throws IOException {
         Set<String> read = new TreeSet<>();
-        for (String module : Set.of("tools/cli", "lib/common", "coordinator", "lib/server", "store")) {
+        for (String module : Set.of("tools/cli", "lib/common", "lib/backup", "coordinator", "lib/server", "store")) {
             for (Path source : Repository.files("services/" + module + "/src/main", ".java")) {
                 read.addAll(variables(Files.readString(source)));
             }
