@@ -92,7 +92,7 @@ class AutoReleaseTest {
     void releaseThatWasEditedByHandIsNotJudgedSinceItsRevertWouldUndoAnother() throws Exception {
         installation.run("WAIT=0 bin/rollout release 2.0.0");
         installation.run(
-                "echo '# mine' >> gitops/overlays/rolling/store/version.yaml; git commit -qam Mine; git push -q");
+                "echo '# mine' >> gitops/overlays/rolling/store/version.yaml; git commit -qam Mine; git push -q origin main");
 
         assertThat(installation.run(RELEASE + "; [ $? = 1 ]"))
                 .contains("cannot be reverted automatically")
