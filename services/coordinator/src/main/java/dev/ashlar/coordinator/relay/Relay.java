@@ -33,7 +33,7 @@ import dev.ashlar.common.error.ErrorCode;
  *       {@code no_leader}.
  *   <li>A request that was sent is never sent again. If its response is lost, a read fails with {@code no_leader}, and
  *       a write with {@code timeout}: its outcome is unknown.
- *   <li>A streamed response that breaks off closes the client's connection, so that it cannot look complete.
+ *   <li>A streamed response that is aborted closes the client's connection, so that it cannot look complete.
  * </ol>
  *
  * <p>Each instance has its own connections, so a long backup delays no other request. Call it on an event loop.

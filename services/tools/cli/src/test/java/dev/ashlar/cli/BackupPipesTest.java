@@ -127,7 +127,7 @@ class BackupPipesTest {
                         {"file":"-","cluster_id":"c-1","shards":1,"keys":1}
                         {"restored":1,"were_there":0}
                         """);
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("begin anew", "finalize first");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("start over", "finalize first");
     }
 
     @Test

@@ -262,7 +262,7 @@ public final class Restore {
             throw Problem.of(response);
         }
         if (!response.ok()) {
-            notes.accept("revisions (ETags) and fencing tokens begin anew, so clients must read again before they"
+            notes.accept("revisions (ETags) and fencing tokens start over, so clients must read again before they"
                     + " compare: " + Problem.of(response).getMessage());
         }
     }

@@ -20,7 +20,7 @@ import dev.ashlar.etcd.proto.SavedRow;
  * <ol>
  *   <li>Every key comes back with its revisions, which clients compare, and every lease with its whole time to live.
  *   <li>The keyspace goes on at a higher revision than the saved one can have reached later, and all history before it is
- *       compacted. So a watch that began before the restore must begin anew, as after a restore of etcd with {@code --bump-revision} and
+ *       compacted. So a watch that began before the restore must start over, as after a restore of etcd with {@code --bump-revision} and
  *       {@code --mark-compacted}.
  *   <li>{@code /v1/kv} may write a key of the backup before or after its row arrives, to give it its content type. That is
  *       one key. Until the restore ends, {@code /v1/kv} sees only the keys that it has written.
@@ -123,7 +123,7 @@ final class Restore {
     }
 
     /**
-     * The changes of the first revision are numbered anew: {@code /v1/kv} writes such changes during this restore too. Others
+     * The changes of the first revision are renumbered: {@code /v1/kv} writes such changes during this restore too. Others
      * keep their number, unless a change of an early client has it.
      */
     private int changeNumber(SavedKey saved, Optional<KeyVersion> before) throws IOException {

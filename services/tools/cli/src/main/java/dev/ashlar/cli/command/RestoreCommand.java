@@ -32,7 +32,7 @@ public final class RestoreCommand implements Command {
                         "The whole file is verified before anything is sent. A cluster that holds keys is refused, and"
                                 + " no key is ever overwritten. Values, content types and what is left of times to live"
                                 + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
-                                + " finalized; otherwise they begin anew.",
+                                + " finalized; otherwise they start over.",
                         "What etcdctl snapshot save has written of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
                         "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
