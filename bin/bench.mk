@@ -1,7 +1,7 @@
 # The benchmarks of `make bench NAME=...`, which docs/benchmarks.md describes: included by the Makefile.
 
-BENCHMARKS := etcd keyspaces api large operations native leader-kill restart load-rss idle
-.PHONY: $(BENCHMARKS:%=bench-%) bench-go-client measure
+BENCHMARKS := etcd go-client keyspaces api large operations native leader-kill restart load-rss idle
+.PHONY: $(BENCHMARKS:%=bench-%) measure
 
 measure: build
 
@@ -37,7 +37,11 @@ bench-load-rss: build
 bench-idle: build
 	$(BENCH) idle $(BENCH_ARGS)
 
-bench-go-client: bench-etcd
+ETCD_BENCHMARK ?= benchmark
+
+# etcd's API beside etcd, under etcd's own load generator (ETCD, ETCD_BENCHMARK)
+bench-go-client: build
+	$(BENCH) go-client --program "$(ETCD_BENCHMARK)" $(BENCH_ARGS)
 
 # 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
 bench-keyspaces: build

@@ -22,6 +22,7 @@ var (
 	endpoints  = flag.String("endpoints", "", "host:port of each server, separated by commas")
 	clients    = flag.Int("clients", 64, "requests in flight; for the workload watch, the watchers")
 	keys       = flag.Int("keys", 20000, "number of keys")
+	keyBytes   = flag.Int("key-bytes", 24, "size of a key")
 	valueBytes = flag.Int("value-bytes", 256, "size of a value")
 	warmUp     = flag.Duration("warm-up", time.Second, "time before counting")
 	counted    = flag.Duration("counted", 5*time.Second, "counted time")

@@ -152,7 +152,7 @@ func httpRequest(server, method, header string) request {
 }
 
 func keyName(index int) string {
-	return fmt.Sprintf("bench/%018d", index)
+	return fmt.Sprintf("bench/%0*d", *keyBytes-len("bench/"), index)
 }
 
 // randomText returns bytes that no compression can shrink.

@@ -18,6 +18,7 @@ import dev.ashlar.measure.figure.LeaderKill;
 import dev.ashlar.measure.figure.LoadRss;
 import dev.ashlar.measure.figure.Publish;
 import dev.ashlar.measure.figure.Restart;
+import dev.ashlar.measure.keyspace.GoClient;
 import dev.ashlar.measure.keyspace.ManyKeyspaces;
 
 /** Load against a running cluster; its subcommands are the figures of docs/benchmarks.md. */
@@ -32,6 +33,7 @@ import dev.ashlar.measure.keyspace.ManyKeyspaces;
             Idle.class,
             BesideJvm.class,
             ApiFigures.class,
+            GoClient.class,
             ManyKeyspaces.class,
             LargeData.class,
             Publish.class

@@ -104,7 +104,7 @@ public final class LoadOptions {
     }
 
     /** The keys and values for these workloads: transactions need keys that share a shard. At least {@link #keys}. */
-    Payload payload(List<Workload> workloads) {
+    public Payload payload(List<Workload> workloads) {
         int groups = (keys + Payload.GROUP - 1) / Payload.GROUP;
         return workloads.contains(Workload.TXN)
                 ? Payload.grouped(KEY_PREFIX, groups, keyBytes, valueBytes, 42)

@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
+import dev.ashlar.bench.LoadOptions;
 import dev.ashlar.measure.process.EtcdBinary;
 import dev.ashlar.measure.process.WorkDirectory;
 import dev.ashlar.measure.report.Machine;
@@ -59,17 +61,8 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--burn-in", defaultValue = "20", description = "seconds of load on each target before all rounds")
     int burnInSeconds;
 
-    @Option(names = "--warm-up", defaultValue = "1", description = "seconds before each measurement")
-    int warmUpSeconds;
-
-    @Option(names = "--seconds", defaultValue = "5", description = "counted seconds of each measurement")
-    int seconds;
-
-    @Option(names = "--keys", defaultValue = "20000")
-    int keys;
-
-    @Option(names = "--value-bytes", defaultValue = "256")
-    int valueBytes;
+    @Mixin
+    LoadOptions options;
 
     @Option(names = "--home", defaultValue = ".", description = "root of the sources, with built services")
     Path home;
@@ -94,7 +87,7 @@ public final class Compare implements Callable<Integer> {
                 .flatMap(text -> Load.parse(text, clients).stream())
                 .toList();
         Path data = WorkDirectory.empty(dir == null ? home.resolve(".ashlar/bench") : dir);
-        GoLoadGenerator generator = GoLoadGenerator.build(home, data, keys, valueBytes);
+        GoLoadGenerator generator = GoLoadGenerator.build(home, data, options);
         List<Contestant> running = new ArrayList<>();
         try {
             for (String name : targets) {
@@ -116,8 +109,20 @@ public final class Compare implements Callable<Integer> {
 
     private void prepare(GoLoadGenerator generator, Contestant target, List<Load> loads)
             throws IOException, InterruptedException {
-        System.out.printf(Locale.ROOT, "%s: writing %,d keys, then %d s of load%n", target.name(), keys, burnInSeconds);
+        System.out.printf(
+                Locale.ROOT, "%s: writing %,d keys, then %d s of load%n", target.name(), options.keys(), burnInSeconds);
         generator.fill(target);
+        JavaLoadGenerator java = new JavaLoadGenerator(options);
+        for (Load load : loads.stream()
+                .map(each -> new Load(each.workload(), 1))
+                .distinct()
+                .toList()) {
+            // Transactions have keys of their own, and so has the HTTP API of a cluster with several shards.
+            boolean ownKeys = load.workload().endsWith("txn") || target.target().shards() > 1;
+            if (ownKeys && load.javaWorkload().isPresent()) {
+                java.fill(target, load);
+            }
+        }
         if (burnInSeconds > 0) {
             for (Load load : loads) {
                 run(generator, target, load, 0, Math.ceilDiv(burnInSeconds, loads.size()));
@@ -127,8 +132,9 @@ public final class Compare implements Callable<Integer> {
 
     private Result run(GoLoadGenerator generator, Contestant target, Load load, int warmUp, int counted)
             throws IOException, InterruptedException {
-        return target.target().needsJavaClient(load)
-                ? new JavaLoadGenerator(keys, valueBytes).run(target, load, warmUp, counted)
+        JavaLoadGenerator java = new JavaLoadGenerator(options);
+        return java.isNeeded(target.target(), load)
+                ? java.run(target, load, warmUp, counted)
                 : generator.run(target, load, warmUp, counted);
     }
 
@@ -138,7 +144,7 @@ public final class Compare implements Callable<Integer> {
         for (int round = 1; round <= rounds; round++) {
             for (Load load : loads) {
                 for (Contestant target : round % 2 == 1 ? running : running.reversed()) {
-                    Result result = run(generator, target, load, warmUpSeconds, seconds);
+                    Result result = run(generator, target, load, options.warmUpSeconds(), options.seconds());
                     report.add(load, target.name(), result, target.residentBytes());
                     System.out.printf(
                             Locale.ROOT,
@@ -161,16 +167,17 @@ public final class Compare implements Callable<Integer> {
         String text = String.format(
                 Locale.ROOT,
                 "Commit %s, etcd %s, %s. %d rounds of %d s, each after %d s of warm-up, and %d s of burn-in before all."
-                        + " %,d keys of 24 bytes, values of %d random bytes. Failed requests: %d.%n%n%s%n%s",
+                        + " %,d keys of %d bytes, values of %d random bytes. Failed requests: %d.%n%n%s%n%s",
                 Machine.firstLineOf(home, "git", "rev-parse", "--short", "HEAD"),
                 EtcdBinary.version(),
                 Machine.facts(data),
                 rounds,
-                seconds,
-                warmUpSeconds,
+                options.seconds(),
+                options.warmUpSeconds(),
                 burnInSeconds,
-                keys,
-                valueBytes,
+                options.keys(),
+                options.keyBytes(),
+                options.valueBytes(),
                 report.failed(),
                 report.ratios(),
                 report.memory());

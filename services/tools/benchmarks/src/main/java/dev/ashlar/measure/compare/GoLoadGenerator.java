@@ -9,14 +9,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
+import dev.ashlar.bench.LoadOptions;
 import dev.ashlar.bench.load.ProcessStat;
 
 /** The load generator in {@code src/main/go}. It uses etcd's own Go client, as most programs on etcd do. */
-record GoLoadGenerator(Path program, int keys, int valueBytes) {
+record GoLoadGenerator(Path program, LoadOptions options) {
     private static final int FILL_CLIENTS = 64;
 
     /** Compiles the program of the checkout {@code home} into {@code directory}. */
-    static GoLoadGenerator build(Path home, Path directory, int keys, int valueBytes) throws InterruptedException {
+    static GoLoadGenerator build(Path home, Path directory, LoadOptions options) throws InterruptedException {
         Path program = directory.resolve("load").toAbsolutePath();
         ProcessBuilder go = new ProcessBuilder("go", "build", "-o", program.toString(), ".")
                 .directory(home.resolve("services/tools/benchmarks/src/main/go").toFile())
@@ -28,7 +29,7 @@ record GoLoadGenerator(Path program, int keys, int valueBytes) {
         } catch (IOException noGo) {
             throw new IllegalStateException("the comparison needs Go for its load generator: put go on the PATH", noGo);
         }
-        return new GoLoadGenerator(program, keys, valueBytes);
+        return new GoLoadGenerator(program, options);
     }
 
     /** Writes every key once. */
@@ -62,8 +63,9 @@ record GoLoadGenerator(Path program, int keys, int valueBytes) {
                         program.toString(),
                         "-workload=" + load.workload(),
                         "-clients=" + load.clients(),
-                        "-keys=" + keys,
-                        "-value-bytes=" + valueBytes,
+                        "-keys=" + options.keys(),
+                        "-key-bytes=" + options.keyBytes(),
+                        "-value-bytes=" + options.valueBytes(),
                         "-warm-up=" + warmUpSeconds + "s",
                         "-counted=" + seconds + "s",
                         servers.stream()

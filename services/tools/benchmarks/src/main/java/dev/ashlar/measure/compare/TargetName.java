@@ -1,5 +1,6 @@
 package dev.ashlar.measure.compare;
 
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -53,11 +54,16 @@ record TargetName(String kind, int shards, Client client) {
 
     /** Whether a load needs a client that only the {@link JavaLoadGenerator} has. */
     boolean needsJavaClient(Load load) {
+        return !load.isOfGoProgram() || usesOwnClient(load);
+    }
+
+    /** Whether a load goes through the JSON gateway, or in batches. */
+    boolean usesOwnClient(Load load) {
         String operation = load.forEtcd().workload();
         return switch (client) {
             case SPREAD, LEADER -> false;
-            case JSON -> operation.equals("put") || operation.equals("get");
-            case BATCHING -> operation.equals("put");
+            case JSON -> Set.of("put", "get", "mixed", "load").contains(operation);
+            case BATCHING -> Set.of("put", "mixed", "load").contains(operation);
         };
     }
 }

@@ -1,2 +1,5 @@
-/** What it costs to give each team an etcd of its own, as keyspaces or as processes of etcd. */
+/**
+ * Figures of etcd's API beside etcd: {@link dev.ashlar.measure.keyspace.GoClient} has its speed, and {@link
+ * dev.ashlar.measure.keyspace.ManyKeyspaces} what it costs to give each team an etcd.
+ */
 package dev.ashlar.measure.keyspace;
