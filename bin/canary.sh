@@ -23,14 +23,14 @@ auto_release() { # VERSION
   if [ "$partition" = 0 ] && [ "$(last_step)" != 'promote 0 auto' ]; then return; fi
   # A revert goes back to before the newest commit of make release, so that must be the commit which set this version.
   git log -1 --format=%B -- "$version_file" | grep -qxF "Rollout: $service release $1" ||
-    die "$service $1 was not set by $make release, or $version_file has changed since, so it cannot be reverted automatically. Nothing was changed; go on with $make promote"
+    die "$service $1 was not set by $make release, or $version_file has changed since, so it cannot be reverted automatically. Nothing was changed; continue with $make promote"
   while :; do
     say "judging $service $version at partition $partition"
     judge
     read -r verdict reason <<< "$judged"
     figures="Partition $partition: $reason."$'\n\n'"${judged#*$'\n'}"
     say "$verdict: $reason"$'\n'"${judged#*$'\n'}"
-    [ "$verdict" != hold ] || die "$service $version stays at partition $partition, neither promoted nor reverted. To go on: $again"
+    [ "$verdict" != hold ] || die "$service $version stays at partition $partition, neither promoted nor reverted. To continue: $again"
     follow_remote
     if [ "$verdict" = revert ]; then
       rollback "$figures" "of $1"
@@ -48,10 +48,10 @@ last_step() { git log -1 --format=%B --grep "^Rollout: $service " | sed -n "s/^R
 
 # Others may push during a soak. A change of the release itself ends the run, since the verdict is not about it.
 follow_remote() {
-  git fetch -q "$remote" "$branch" || die "cannot fetch $branch from $remote. To go on: $again"
+  git fetch -q "$remote" "$branch" || die "cannot fetch $branch from $remote. To continue: $again"
   git diff --quiet "$judged_commit" FETCH_HEAD -- "$version_file" "$replicas_file" "$rollout_file" ||
     die "somebody has changed the release during the soak, so the verdict is not applied: git pull, then look what they changed"
-  git merge -q --ff-only FETCH_HEAD || die "cannot follow $remote: git pull. To go on: $again"
+  git merge -q --ff-only FETCH_HEAD || die "cannot follow $remote: git pull. To continue: $again"
   begin
 }
 

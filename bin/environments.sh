@@ -81,7 +81,7 @@ refuse_differences() { # FROM TO: folders
     if [ -z "$rollout" ] || [ "$rollout" = "$(stated_in "$2/$each" rollout.yaml)" ]; then continue; fi
     partition=$(yaml_get "$rollout" partition "$NUMBER") || exit
     [ "$partition" = 0 ] ||
-      die "a release is under way: $each is at partition $partition. $make promote SERVICE=$each or $make rollback SERVICE=$each comes first"
+      die "a release is in progress: $each is at partition $partition. $make promote SERVICE=$each or $make rollback SERVICE=$each comes first"
   done
   [[ $2 != "$tree"/environments/* ]] || refuse_misplaced_components "$2"
   refuse_other_installation "$1" "$2"

@@ -68,7 +68,7 @@ paths:
               schema:
                 $ref: "#/components/schemas/EventPage"
       parameters:
-      - description: The number of an event; answered is what came behind it
+      - description: Return only the events after this id
         schema:
           type: integer
           format: int64

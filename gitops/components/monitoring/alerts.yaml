@@ -36,21 +36,21 @@ spec:
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: 'No coordinator leads: nothing is repaired, pushes are held; reads and writes go on'
+            summary: 'No coordinator leads: nothing is repaired and rollouts wait; reads and writes continue'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarScrapeMissing
           expr: 'absent(ashlar_coordinator_leads) or absent(ashlar_disk_free_bytes)'
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'No figures of stores or coordinators: all are down, or scrapes are refused'
+            summary: 'No metrics from stores or coordinators: all are down, or scrapes are refused'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarDiskFull
           expr: 'max by (namespace, pod) (ashlar_alarm{name="disk_full"}) == 1 or max by (namespace, pod) (ashlar_coordinator_disk_full) == 1'
           for: 0m
           labels: {severity: critical}
           annotations:
-            summary: '{{ $labels.pod }} takes no more writes: its disk is full'
+            summary: '{{ $labels.pod }} refuses writes: its disk is full'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarDiskSlow
           expr: 'max by (namespace, pod) (ashlar_alarm{name="disk_slow"}) == 1 or max by (namespace, pod) (ashlar_coordinator_disk_slow) == 1'
@@ -108,7 +108,7 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'A store has waited five minutes for the permission to stop; after nine it stops without'
+            summary: 'A store has waited five minutes for the permission to stop; after nine it stops anyway'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarCertificateExpires
           expr: 'min by (namespace, file) (ashlar_certificate_expiry_timestamp_seconds) < time() + 7 * 86400'

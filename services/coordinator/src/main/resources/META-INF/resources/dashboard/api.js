@@ -17,7 +17,7 @@ export class Refusal extends Error {
 
 async function refusal(answer) {
   const problem = await answer.json().catch(() => ({}));
-  return new Refusal(answer.status, problem.detail ?? `the answer was ${answer.status}`);
+  return new Refusal(answer.status, problem.detail ?? `the response had status ${answer.status}`);
 }
 
 /**
@@ -31,8 +31,8 @@ export async function ask(path, { method = 'GET', headers = {}, body } = {}) {
   try {
     answer = await fetch(path, { method, body, headers: sent });
   } catch (lost) {
-    throw new Refusal(0, method === 'GET' ? 'the coordinator does not answer'
-      : 'the coordinator gave no answer: whether it was done is not known');
+    throw new Refusal(0, method === 'GET' ? 'the coordinator does not respond'
+      : 'the coordinator did not respond; the outcome is unknown');
   }
   if (answer.status === 401) {
     const refused = sent.has('Authorization');

@@ -55,10 +55,10 @@ function sections(view, problems) {
     el('h2', {}, 'Coordinators'),
     table(['Coordinator', 'State', 'Version', 'Address', 'Role'], view.coordinators.map(each =>
       [each.name, stateOf(each), each.version ?? '', each.http_address,
-        each.leader ? 'leads' : phaseOf(each) === 'down' ? 'does not answer' : 'follows'])),
+        each.leader ? 'leads' : phaseOf(each) === 'down' ? 'does not respond' : 'follows'])),
     el('h2', {}, 'Data format'),
     el('p', {}, format ? `This cluster has ${format}. ` : '', NEWEST.test(format) ? ''
-      : 'An upgraded cluster keeps its format until it is finalized, so that the release before can still run it.'),
+      : 'An upgraded cluster keeps its format until it is finalized, so that the previous release can still run it.'),
     button('Finalize…', () => finalize().then(askFormat), { id: 'finalize', hidden: NEWEST.test(format) }),
     el('h2', {}, 'Backup'),
     el('p', { id: 'last-backup' }, lastBackup()),

@@ -81,7 +81,7 @@ function items(text) {
     if (reason) wrong.push([place, `${item?.key ?? ''}`, reason]);
     else lines.push({ place, text: JSON.stringify({ op: 'put', ...item }) });
   };
-  if (text === null) return { lines, wrong: [['1', '', 'the file is no text in UTF-8']], leased };
+  if (text === null) return { lines, wrong: [['1', '', 'the file is not UTF-8 text']], leased };
   const whole = parsed(text);
   if (Array.isArray(whole)) whole.forEach((item, i) => take(fromConsul(item), i));
   else if (Array.isArray(whole?.kvs)) {
@@ -101,7 +101,7 @@ function fault(item) {
   if (typeof item.key !== 'string') return 'it has no key that is text in UTF-8';
   // A short word is often valid base64, and would be stored as other bytes without a word.
   if (!item.op && typeof item.value === 'string' && decoded(item.value) === null) {
-    return 'the value is not text in base64; plain text stands in the field text';
+    return 'the value is not text in base64; put plain text in the field text';
   }
   return '';
 }
@@ -140,7 +140,7 @@ async function send(lines) {
   const body = lines.map(line => `${line.text}\n`).join('');
   const answer = await ask('/v1/batch', { method: 'POST', body, headers: { 'Content-Type': 'application/x-ndjson' } });
   const text = await answer.text().catch(() => {
-    throw new Refusal(0, 'the answer broke off: which of the next lines were written is not known');
+    throw new Refusal(0, 'the connection was lost; later lines may or may not have been written');
   });
   return text.split('\n').filter(Boolean).map(each => JSON.parse(each));
 }

@@ -11,7 +11,7 @@ export async function showKeyspaces(part) {
   const search = el('div', { hidden: true }, el('label', { htmlFor: 'search' }, 'Keyspaces whose names contain'), field);
   const list = el('div', { id: 'keyspaces' }, el('p', { className: 'soft' }, 'reading…'));
   part.append(el('h2', {}, 'Keyspaces'),
-    el('p', {}, 'Each keyspace is an etcd of its own, for one team or program. Clients of etcd choose it by the first part of the host name: ',
+    el('p', {}, 'Each keyspace behaves like a separate etcd, for one team or program. Clients of etcd choose it by the first part of the host name: ',
       code('http://team-a.ashlar.svc:2379'), ' is the keyspace team-a. Other names of the cluster mean ', code('default'), '.'),
     search, list,
     el('p', { className: 'soft' }, 'Add one, or change its limits: ', code('ashlar keyspace create team-a --quota 2GiB --rate 500'), '. Where the cluster is ',
@@ -37,8 +37,8 @@ function found(all, part) {
   const full = all.filter(keyspace => keyspace.full).map(keyspace => keyspace.name);
   const named = all.filter(keyspace => keyspace.name.includes(part));
   return [
-    el('p', { className: 'failed', hidden: !full.length }, `Full, or nearly: ${full.slice(0, SHOWN).join(', ')}. A keyspace beyond its quota takes no keys until `
-      + 'its program deletes some and compacts, or until the quota is raised. The others go on.'),
+    el('p', { className: 'failed', hidden: !full.length }, `Full, or nearly: ${full.slice(0, SHOWN).join(', ')}. A keyspace at its quota refuses puts until `
+      + 'keys are deleted and compacted, or the quota is raised. Other keyspaces are not affected.'),
     table(['Keyspace', 'Size', 'Quota', 'Requests a second', 'Revision'], named.slice(0, SHOWN).map(row)),
     el('p', { hidden: named.length <= SHOWN }, `These are the first ${SHOWN} of ${count(named.length, 'keyspace')}.`),
   ];

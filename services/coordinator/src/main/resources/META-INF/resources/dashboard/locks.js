@@ -13,7 +13,7 @@ export async function showLocks(part, prefix) {
   } }, el('label', { htmlFor: 'lock' }, 'Locks that begin with'), el('div', { className: 'line' }, field, el('button', {}, 'Show')));
   const list = el('div', { id: 'locks' }, el('p', { className: 'soft' }, 'reading…'));
   part.append(el('h2', {}, 'Locks'), form, list,
-    el('p', { className: 'soft' }, 'A holder that still works prolongs its lock before it ends. It sends its fencing token with its writes, so that ',
+    el('p', { className: 'soft' }, 'A running holder renews its lock before it expires. It sends its fencing token with its writes, so that ',
       'they are refused once it has lost the lock.'));
   while (part.isConnected) {
     try {
@@ -40,7 +40,7 @@ const row = lock => [el('span', { className: 'key' }, lock.name), lock.owner, `$
 
 async function release(lock) {
   if (!await question(`Release the lock ${lock.name}?`, [
-    el('p', {}, `${lock.owner} holds it, and may still work in the belief that nobody else does. Others can take the lock at once. `
+    el('p', {}, `${lock.owner} holds it, and may keep working as if it still did. Others can take the lock at once. `
       + 'A command that runs under it by “ashlar lock” is ended.'),
     el('p', {}, 'Writes with its fencing token are refused from then on; others are not.'),
   ], [[false, 'Keep it'], [true, 'Release it', 'danger']])) return;

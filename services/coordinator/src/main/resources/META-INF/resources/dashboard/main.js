@@ -27,7 +27,7 @@ function show() {
   tell('');
   // A key or prefix; behind a '?' the text that is searched for.
   let names = [''];
-  try { names = rest.split('?').map(decodeURIComponent); } catch { tell('the address of this page has a % that is no escape', true); }
+  try { names = rest.split('?').map(decodeURIComponent); } catch { tell('the address of this page has a % that is not a valid escape', true); }
   PAGES[known](part, ...names);
 }
 
@@ -57,8 +57,8 @@ addEventListener('hashchange', async () => {
     const next = location.hash;
     // The address of the editor again, while the person decides.
     history.replaceState(null, '', shown);
-    if (!await question('Leave without saving?', [el('p', {}, 'What the form has is not saved.')],
-      [[false, 'Go on editing'], [true, 'Leave', 'danger']])) return;
+    if (!await question('Leave without saving?', [el('p', {}, 'Your changes are not saved.')],
+      [[false, 'Keep editing'], [true, 'Leave', 'danger']])) return;
     history.replaceState(null, '', next);
     setUnsaved(false);
   }

@@ -8,8 +8,8 @@ async function order(title, effects, action, danger, path, body) {
   try {
     const answer = await json(path, { method: 'POST', ...(body && { body: JSON.stringify(body),
       headers: { 'Content-Type': 'application/json' } }) });
-    tell(answer.changed === false ? `${action}: it was so already, nothing changed.`
-      : `${action}: ordered. The events tell how it goes on.`);
+    tell(answer.changed === false ? `${action}: already done, nothing changed.`
+      : `${action}: ordered. The events show its progress.`);
   } catch (refused) {
     tell(`${action}: ${refused.message}`, true);
   }

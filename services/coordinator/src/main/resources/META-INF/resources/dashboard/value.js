@@ -82,7 +82,7 @@ function content(value) {
   if (!value) return el('p', {}, 'Nothing: the key was deleted.');
   if (value.text !== null) return el('pre', { className: 'value', tabIndex: 0 }, value.text);
   const more = value.bytes.length > BYTES_SHOWN ? `, of which these are the first ${BYTES_SHOWN}` : '';
-  return el('div', {}, el('p', {}, `This is no text, but ${size(value.bytes.length)} of ${value.type}${more}. The command `,
+  return el('div', {}, el('p', {}, `This is not text, but ${size(value.bytes.length)} of ${value.type}${more}. The command `,
     el('code', {}, 'ashlar put KEY @FILE'), ' replaces it.'), el('pre', { className: 'value bytes', tabIndex: 0 }, dump(value.bytes)));
 }
 
@@ -185,7 +185,7 @@ async function write(key, mine, etag) {
     }
     const stored = await read(key);
     const choice = await question(etag || !stored ? 'Somebody else wrote this key' : 'This key exists already', both('Yours', { text: mine.text }, 'Stored now', stored), [
-      ['edit', 'Go on editing'], ['take', 'Keep what is stored'], ['replace', 'Replace it with yours', 'danger']]);
+      ['edit', 'Keep editing'], ['take', 'Keep what is stored'], ['replace', 'Replace it with yours', 'danger']]);
     if (choice === 'take') return { saved: 'Yours was not saved.' };
     etag = stored?.etag;
     if (choice === 'edit') return { etag };
@@ -210,7 +210,7 @@ async function remove(key, seen, done) {
         done('Somebody else has deleted it.');
         return;
       }
-      title = 'Somebody else wrote this key. Delete it all the same?';
+      title = 'Somebody else wrote this key. Delete it anyway?';
       shown = both('When you read it', seen, 'Stored now', stored);
       seen = stored;
     }

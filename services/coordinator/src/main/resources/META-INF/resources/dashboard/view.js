@@ -28,7 +28,7 @@ async function look() {
     health.className = `pill ${seen.health}`;
   } catch (refused) {
     staleSince = seen?.at;
-    health.textContent = refused.status === 401 ? 'token?' : 'no answer';
+    health.textContent = refused.status === 401 ? 'token?' : 'no response';
     health.className = 'pill unavailable';
   }
   draw();

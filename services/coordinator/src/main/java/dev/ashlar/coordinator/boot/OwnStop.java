@@ -105,7 +105,7 @@ public class OwnStop {
             return GateAnswer.of(List.of());
         }
         if (answer.status() != 200) {
-            throw new IOException("the leading coordinator answered " + answer.status());
+            throw new IOException("the leading coordinator responded with " + answer.status());
         }
         return json.readValue(answer.body().getBytes(), GateAnswer.class);
     }

@@ -66,7 +66,7 @@ public final class Bootstrap {
         List<Answer> silent =
                 answers.stream().filter(answer -> answer.status().isEmpty()).toList();
         if (!silent.isEmpty()) {
-            return wait("no answer yet from " + addresses(silent));
+            return wait("no response yet from " + addresses(silent));
         }
         return formAnew(self, expect, statuses);
     }
@@ -79,7 +79,7 @@ public final class Bootstrap {
             ids.add(status.name() + "." + status.diskId());
         }
         if (ids.size() != expect || names.size() != expect) {
-            return wait("expecting " + expect + " different coordinators, but these answered: " + ids);
+            return wait("expecting " + expect + " different coordinators, but these responded: " + ids);
         }
         if (!ids.contains(self.toString())) {
             return wait("discovery does not name this process, " + self + ", but " + ids);

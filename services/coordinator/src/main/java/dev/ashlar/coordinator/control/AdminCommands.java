@@ -31,7 +31,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
  */
 public final class AdminCommands {
 
-    private static final String BY_SCALE_IN = "its StatefulSet has become too small for it";
+    private static final String BY_SCALE_IN = "its StatefulSet was scaled down";
 
     private final Control control;
     private final LongSupplier wallMs;

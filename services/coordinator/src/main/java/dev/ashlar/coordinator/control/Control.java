@@ -369,7 +369,7 @@ public final class Control {
                         new ClusterCommand.RecordEvent(
                                 silent ? "coordinator_silent" : "coordinator_answers",
                                 name,
-                                silent ? "it does not answer the leading coordinator" : "",
+                                silent ? "it does not respond to the leading coordinator" : "",
                                 wallMs.getAsLong()));
             }
         });

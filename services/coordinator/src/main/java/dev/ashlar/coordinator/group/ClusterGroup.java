@@ -166,7 +166,7 @@ public final class ClusterGroup implements AutoCloseable {
                         failed instanceof TimeoutException
                                 ? new ApiException(
                                         ErrorCode.TIMEOUT,
-                                        "no majority of the coordinators answered in time: the request may or may"
+                                        "no majority of the coordinators responded in time: the request may or may"
                                                 + " not have been applied",
                                         1_000)
                                 : failed));

@@ -44,7 +44,7 @@ public class Gauges {
                 r -> r.control().phases().map(phases -> phases.waiting().size()).orElse(0));
         gauge(
                 "ashlar_backup_last_timestamp_seconds",
-                "When a store last sent a whole backup; 0 when the journal has no such event",
+                "When a store last sent a complete backup; 0 when the journal has no such event",
                 r -> r.group()
                         .journal()
                         .newest("backup_sent")
@@ -60,7 +60,7 @@ public class Gauges {
                 .appliedIndex());
         gauge(
                 "ashlar_coordinator_disk_full",
-                "1 while the disk takes no more",
+                "1 while the disk is full",
                 r -> r.group().diskFull() ? 1 : 0);
         gauge(
                 "ashlar_coordinator_disk_slow",

@@ -73,7 +73,7 @@ public class ClusterAnswer {
                 leader.isPresent()
                         ? node.name() + " does not lead the coordinators and did not reach "
                                 + StoreId.parse(leader.get()).name() + ", which does"
-                        : "the coordinators have no leader; reads and writes go on");
+                        : "the coordinators have no leader; reads and writes continue");
         return new Health("degraded", problems);
     }
 

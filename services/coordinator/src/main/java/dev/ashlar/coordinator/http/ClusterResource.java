@@ -63,7 +63,7 @@ public class ClusterResource {
     @Path("/events")
     public EventPage events(
             @Parameter(
-                            description = "The number of an event; answered is what came behind it",
+                            description = "Return only the events after this id",
                             schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "0"))
                     @QueryParam("after")
                     String after,

@@ -159,7 +159,7 @@ public final class Relay {
         to.setChunked(!to.headers().contains(HttpHeaders.CONTENT_LENGTH));
         from.pipe().endOnFailure(false).to(to).onFailure(broken -> {
             if (!to.closed()) {
-                LOG.warnf("the response of a %s broke off: %s", peer, broken.getMessage());
+                LOG.warnf("the response of a %s was aborted: %s", peer, broken.getMessage());
             }
             client.connection().close();
         });

@@ -49,7 +49,7 @@ public final class CoordinatorStop {
             } else if (stopping.contains(member)) {
                 missing.add(member + " is stopping");
             } else if (seen.silent().contains(member)) {
-                missing.add(member + " does not answer");
+                missing.add(member + " does not respond");
             } else if (lag > Limits.GATE_LAG_ENTRIES_MAX) {
                 missing.add(member + " is " + lag + " entries behind");
             } else {

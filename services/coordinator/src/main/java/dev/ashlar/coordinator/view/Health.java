@@ -64,7 +64,7 @@ public record Health(String word, List<String> problems) {
         }
         state.stores().values().forEach(store -> store(state, observed, store, problems));
         problems.addAll(StuckDecommission.of(state, observed, nowMs));
-        silentCoordinators.forEach(name -> problems.add(name + " (coordinator) does not answer"));
+        silentCoordinators.forEach(name -> problems.add(name + " (coordinator) does not respond"));
         if (gathering) {
             return new Health("degraded", List.of("the new leading coordinator is still collecting heartbeats"));
         }
@@ -131,7 +131,7 @@ public record Health(String word, List<String> problems) {
                         state.hostsReplicas(store.id())
                                 ? name + " is down"
                                 : name + " is down and holds nothing: `ashlar decommission " + name
-                                        + "` when it is gone for good");
+                                        + "` if it will not come back");
             }
             case LOST -> {
                 if (state.hostsReplicas(store.id())) {

@@ -33,7 +33,7 @@ class BootstrapTableTest {
         "1, a1,                               form a1",
         "3, a1 b1 c1,                         form a1 b1 c1",
         "3, c1 a1 b1,                         form a1 b1 c1",
-        "3, a1 b1 ?,                          wait: no answer yet",
+        "3, a1 b1 ?,                          wait: no response yet",
         "3, a1 b1,                            wait: discovery names 2",
         "3, a1 b1 c1 d1,                      wait: discovery names 4",
         "1, a1 b1 c1,                         wait: discovery names 3",

@@ -20,7 +20,7 @@ class CoordinatorStopTest {
     void coordinatorStopsWhenOthersAreAMajority() {
         assertThat(ask(SOUND, "coordinator-0")).isEmpty();
         CoordinatorsSeen silent = new CoordinatorsSeen("coordinator-0", THREE, List.of("coordinator-1"), Map.of());
-        assertThat(ask(silent, "coordinator-0")).containsExactly("coordinator-1 does not answer");
+        assertThat(ask(silent, "coordinator-0")).containsExactly("coordinator-1 does not respond");
         assertThat(ask(silent, "coordinator-1")).isEmpty();
         CoordinatorsSeen behind =
                 new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of("coordinator-2", 5_001L));
@@ -66,7 +66,7 @@ class CoordinatorStopTest {
 
         assertThat(stops.coordinatorStop(silent, LED_MS, true, "coordinator-2", false, NOW)
                         .reasons())
-                .containsExactly("coordinator-1 does not answer");
+                .containsExactly("coordinator-1 does not respond");
     }
 
     @Test

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class StuckDecommissionTest {
     private static final String DOWN =
-            "store-2 is down and holds nothing: `ashlar decommission store-2` when it is gone for good";
+            "store-2 is down and holds nothing: `ashlar decommission store-2` if it will not come back";
     private static final String WHAT_TO_DO =
             "store-0 is being decommissioned, but no other store can take its replica of"
                     + " shard 0: add a store, or keep this one with `ashlar undrain store-0`";

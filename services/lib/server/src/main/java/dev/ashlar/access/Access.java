@@ -96,7 +96,7 @@ public final class Access implements AutoCloseable {
             case "off" -> {
                 if (!loopback) {
                     LOG.warn(
-                            "authentication is off (ASHLAR_AUTH=off) on {}: whoever reaches it may do everything",
+                            "authentication is off (ASHLAR_AUTH=off) on {}: anyone who can reach it has full access",
                             httpHost);
                 }
                 if (tokensFile.isPresent() && peerTokenFile.isPresent()) {
@@ -113,7 +113,7 @@ public final class Access implements AutoCloseable {
                 }
                 return refused("ASHLAR_AUTH_TOKENS_FILE is not set, but the API is bound to " + httpHost
                         + " and ASHLAR_AUTH is " + setting
-                        + "; set the file, bind to the loopback with QUARKUS_HTTP_HOST, or say ASHLAR_AUTH=off");
+                        + "; set the file, bind to the loopback with QUARKUS_HTTP_HOST, or set ASHLAR_AUTH=off");
             }
             default -> {
                 return refused("ASHLAR_AUTH is '" + setting + "'; it must be on, off or auto");

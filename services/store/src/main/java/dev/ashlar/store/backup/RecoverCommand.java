@@ -57,7 +57,7 @@ public final class RecoverCommand {
             List<ShardSummary> shards = new Recovery(JSON, WORD, err::println).run(disks, outputs.getFirst());
             err.println(outputs.getFirst() + ": "
                     + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()
-                    + " shards. Writes that these disks had not heard of are not in it.");
+                    + " shards. Writes that had not reached these disks are missing.");
             return 0;
         } catch (IOException | StartRefusedException | ApiException refused) {
             err.println("recover: " + refused.getMessage());

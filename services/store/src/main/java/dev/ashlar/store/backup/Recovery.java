@@ -198,7 +198,8 @@ public final class Recovery {
                         backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, true), out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
-                        + (best.disk().replay().isLearner(shard) ? " (a learner: it may lack much)" : "") + ", log end "
+                        + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")
+                        + ", log end "
                         + best.tail().index() + " of term "
                         + best.tail().term() + ", " + replayed + " entries replayed");
             }

@@ -33,7 +33,7 @@ final class RemoteSection extends InputStream {
         response.pause();
         response.handler(arrived::add);
         response.exceptionHandler(
-                failed -> arrived.add(new IOException("the leader broke off: " + failed.getMessage())));
+                failed -> arrived.add(new IOException("the leader aborted the transfer: " + failed.getMessage())));
         response.endHandler(end -> arrived.add(END));
         response.fetch(1);
     }

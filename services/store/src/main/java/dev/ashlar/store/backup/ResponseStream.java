@@ -32,7 +32,7 @@ final class ResponseStream extends OutputStream {
     ResponseStream(HttpServerResponse response, Context context) {
         this.response = response;
         this.context = context;
-        response.closeHandler(closed -> breakOff("the client went away"));
+        response.closeHandler(closed -> breakOff("the client disconnected"));
         response.exceptionHandler(failed -> breakOff(String.valueOf(failed.getMessage())));
     }
 
@@ -79,7 +79,7 @@ final class ResponseStream extends OutputStream {
         begun = true;
         context.runOnContext(now -> {
             if (response.closed() || response.ended()) {
-                breakOff("the client went away");
+                breakOff("the client disconnected");
                 return;
             }
             response.write(chunk).onComplete(sent -> {

@@ -48,7 +48,7 @@ public interface StoreConfig {
     @WithDefault("0")
     int etcdPort();
 
-    /** File with the authorities whose certificates are logins for etcd's API, as the token of their common name. */
+    /** File with the CAs of client certificates for etcd's API. The common name selects a token or an etcd user. */
     Optional<String> etcdClientCaFile();
 
     /** Host names that mean the keyspace {@code default} of etcd's API, without ports and separated by commas. */
@@ -175,7 +175,7 @@ public interface StoreConfig {
     /** File with the tokens of clients; read again when it changes. */
     Optional<String> authTokensFile();
 
-    /** File with the token that the processes of the cluster show to each other; read again when it changes. */
+    /** File with the token that the processes of the cluster send to each other; read again when it changes. */
     Optional<String> authPeerTokenFile();
 
     /** Whether the log has a line for each request of a client, on both ports. */

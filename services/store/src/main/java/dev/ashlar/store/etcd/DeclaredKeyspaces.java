@@ -132,11 +132,11 @@ class DeclaredKeyspaces {
                 .build();
         leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
                 .onSuccess(created -> {
-                    LOG.infof("keyspace %s is there, as declared", name);
+                    LOG.infof("keyspace %s exists as declared", name);
                     membership.report(new StoreEvent("keyspace_set", "as declared: " + KeyspaceAudit.words(creation)));
                 })
                 .onFailure(refused -> {
-                    String refusal = "the declared keyspace " + name + " is not there: " + refused.getMessage();
+                    String refusal = "the declared keyspace " + name + " could not be created: " + refused.getMessage();
                     if (!refusal.equals(refusals.put(name, refusal))) {
                         LOG.warn(refusal);
                     }

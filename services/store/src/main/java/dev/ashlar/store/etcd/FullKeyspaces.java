@@ -70,7 +70,7 @@ class FullKeyspaces {
                                             "keyspace_full",
                                             "the keyspace " + name + " has used 95 % of its quota of "
                                                     + byName.get(name).getQuotaBytes()
-                                                    + " bytes or more. Beyond it, it takes no keys until some are deleted and compacted")));
+                                                    + " bytes or more. At the quota, it refuses puts until keys are deleted and compacted")));
         }
     }
 }

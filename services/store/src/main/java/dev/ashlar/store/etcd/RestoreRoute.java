@@ -61,7 +61,7 @@ class RestoreRoute {
         if (backup.isEmpty() || backup.length() > BACKUP_CHARS_MAX) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "parameter 'backup' must tell the backup from others, in 1 to " + BACKUP_CHARS_MAX + " characters");
+                    "parameter 'backup' must identify the backup, in 1 to " + BACKUP_CHARS_MAX + " characters");
         }
         backends.checkName(keyspace);
         Actor actor = audit.actor(request);

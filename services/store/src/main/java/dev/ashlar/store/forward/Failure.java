@@ -47,7 +47,7 @@ public record Failure(Kind kind, String detail) {
                 new Failure(
                         Kind.DISK_FULL,
                         "the disk of the leader of shard " + shard
-                                + " is full: it takes no writes until there is space, reads go on");
+                                + " is full: it refuses writes until there is space; reads continue");
             case UNKNOWN -> unknown("the leader of shard " + shard + " could not confirm the write");
         };
     }

@@ -94,7 +94,7 @@ public class ClusterResource {
                             : registration.problem()));
         }
         if (replicas.diskFull()) {
-            problems.add("disk_full: " + membership.name() + " takes no writes until there is space");
+            problems.add("disk_full: " + membership.name() + " refuses writes until there is space");
         }
         if (replicas.pulse().filter(Pulse::diskSlow).isPresent()) {
             problems.add("disk_slow: the disk of " + membership.name()
@@ -116,7 +116,7 @@ public class ClusterResource {
             problems.addAll(elsewhere(membership.name(), state.stores()));
             map.coordinators().stream()
                     .filter(CoordinatorInfo::silent)
-                    .forEach(coordinator -> problems.add(coordinator.name() + " (coordinator) does not answer"));
+                    .forEach(coordinator -> problems.add(coordinator.name() + " (coordinator) does not respond"));
         }
         List<ShardInfo> shards = state.map().stream().map(this::seenHere).toList();
         boolean leaderless = false;

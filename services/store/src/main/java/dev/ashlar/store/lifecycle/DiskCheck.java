@@ -42,8 +42,8 @@ final class DiskCheck {
             int replicas = ReplicaDirectory.list(path).size();
             if (replicas > 0 && !hasLog(path.resolve("wal"))) {
                 throw new StartRefusedException("the log is missing but " + replicas + " replicas are there: "
-                        + path.resolve("wal") + " is empty or not there. Nothing was changed. Put it back, or mount its"
-                        + " volume. When it is gone for good and the other stores are healthy, move all of " + path
+                        + path.resolve("wal") + " is empty or missing. Nothing was changed. Put it back, or mount its"
+                        + " volume. If it is permanently lost and the other stores are healthy, move all of " + path
                         + " away and start: the replicas are then rebuilt from the others");
             }
             String owner = directory.owner().isEmpty() ? ownerByLog(path).orElse(name) : directory.owner();

@@ -145,7 +145,7 @@ final class CoordinatorClient {
                 refusals.add(
                         reply.status() == CONFLICT
                                 ? base + " refuses: " + detail(reply)
-                                : base + " answered " + reply.status());
+                                : base + " responded with " + reply.status());
                 if (!reply.leader().isEmpty()) {
                     queue.addFirst(reply.leader());
                 }
@@ -156,7 +156,7 @@ final class CoordinatorClient {
             } catch (java.io.IOException e) {
                 uncertain = true;
                 unanimous = false;
-                refusals.add(base + ": not a valid answer");
+                refusals.add(base + ": not a valid response");
             }
         }
         last = "";

@@ -43,7 +43,7 @@ final class MapFile {
             return nothing;
         } catch (JsonProcessingException damaged) {
             LOG.warnf(
-                    "%s is damaged (%s). The map is fetched again: this store does not start before a coordinator answers",
+                    "%s is damaged (%s). The map is fetched again: this store does not start before a coordinator responds",
                     path, damaged.getOriginalMessage().lines().findFirst().orElse(""));
             return nothing;
         }

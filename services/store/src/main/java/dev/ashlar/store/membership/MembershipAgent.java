@@ -257,7 +257,7 @@ final class MembershipAgent implements AutoCloseable {
         try {
             lastStart.remember(incarnation);
         } catch (IOException full) {
-            LOG.warnf("cannot write the incarnation to the disk; the store goes on: %s", full.getMessage());
+            LOG.warnf("cannot write the incarnation to the disk; the store continues: %s", full.getMessage());
         }
     }
 
@@ -287,7 +287,7 @@ final class MembershipAgent implements AutoCloseable {
             throw new IOException("this disk belongs to cluster " + known.clusterId() + ", the coordinator at "
                     + coordinators.last() + " to cluster " + response.clusterId()
                     + ". Keep this data: either ASHLAR_COORDINATORS names another cluster, or the coordinators have lost"
-                    + " their disks and formed a new one. docs/operations/quorum-loss.md says how to go on");
+                    + " their disks and formed a new one. docs/operations/quorum-loss.md says what to do");
         }
         if (known.shards() != 0 && known.shards() != response.shards()) {
             throw new IOException("this disk belongs to a cluster of " + known.shards()
@@ -306,7 +306,7 @@ final class MembershipAgent implements AutoCloseable {
             } catch (CoordinatorClient.UnreachableException e) {
                 if (registration.problem().isEmpty()) {
                     LOG.warnf(
-                            "no coordinator answers, still serving with the map of epoch %d: %s",
+                            "no coordinator responds, still serving with the map of epoch %d: %s",
                             map.state().epoch(), e.getMessage());
                 }
                 registration = new Registration(true, false, false, registered.incarnation(), "", e.getMessage());
@@ -351,7 +351,7 @@ final class MembershipAgent implements AutoCloseable {
             return false;
         }
         if (!registration.problem().isEmpty()) {
-            LOG.infof("coordinator %s answers again", coordinators.last());
+            LOG.infof("coordinator %s responds again", coordinators.last());
         }
         map.update(response);
         registration = new Registration(true, false, false, incarnation, coordinators.last(), "");

@@ -81,7 +81,7 @@ final class OwnStatefulSet {
             return Optional.of(0);
         }
         if (answer.status() != OK) {
-            throw new IOException("the API server answered " + answer.status() + " to GET " + path);
+            throw new IOException("the API server responded with " + answer.status() + " to GET " + path);
         }
         readBefore = true;
         JsonNode body = json.readTree(answer.body().getBytes());

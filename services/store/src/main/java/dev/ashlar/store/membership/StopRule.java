@@ -109,7 +109,7 @@ final class StopRule implements SafeStop.Question {
     private GateAnswer answerWhileLeaving() {
         int here = facts.replicas();
         if (here > 0 && nanos.getAsLong() - leavingSinceNanos < leaveNanos) {
-            return GateAnswer.of(List.of(here + " replicas have still to move to other stores"));
+            return GateAnswer.of(List.of(here + " replicas still have to move to other stores"));
         }
         if (here > 0) {
             LOG.warnf("stopping with %d replicas on this store; the coordinators move them without it", here);

@@ -65,7 +65,7 @@ final class KeyspaceRound {
             }
             return results.allApplied() && !due.isEmpty();
         } catch (IOException | RuntimeException unreadable) {
-            LOG.warnf("cannot look after the keyspaces, will retry: %s", unreadable.getMessage());
+            LOG.warnf("keyspace maintenance failed, will retry: %s", unreadable.getMessage());
             return false;
         }
     }

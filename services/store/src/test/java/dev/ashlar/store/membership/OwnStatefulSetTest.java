@@ -69,7 +69,7 @@ class OwnStatefulSetTest {
         assertThat(set.replicas("store")).as("the right to read it is gone").hasValue(0);
         assertThatThrownBy(() -> set(environment()).replicas("store"))
                 .as("it was never there")
-                .hasMessageContaining("answered 403");
+                .hasMessageContaining("responded with 403");
         server.removeContext(PATH);
         answer(404, "{}");
         assertThat(set(environment()).replicas("store")).hasValue(0);
@@ -94,7 +94,7 @@ class OwnStatefulSetTest {
         answer(500, "{}");
         assertThatThrownBy(() -> set(environment()).replicas("store"))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("answered 500 to GET " + PATH);
+                .hasMessageContaining("responded with 500 to GET " + PATH);
         server.removeContext(PATH);
         answer(200, "{}");
         assertThatThrownBy(() -> set(environment()).replicas("store")).hasMessageContaining("no spec.replicas");

@@ -52,7 +52,7 @@ class StopRuleTest {
     void aPodThatIsNotWantedAnyMoreStopsWhenItsReplicasHaveMoved() throws InterruptedException {
         desiredReplicas = Optional.of(3);
         answers.add(GRANTED);
-        assertThat(after(0)).containsExactly("2 replicas have still to move to other stores");
+        assertThat(after(0)).containsExactly("2 replicas still have to move to other stores");
         replicas = 0;
         assertThat(after(1)).isEqualTo(YES);
     }

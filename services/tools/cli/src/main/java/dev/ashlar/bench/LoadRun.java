@@ -36,7 +36,7 @@ public final class LoadRun {
             names = "--api",
             paramLabel = "API",
             defaultValue = "ashlar",
-            description = "What is asked: ashlar, etcd_grpc, etcd_json (default ${DEFAULT-VALUE}).")
+            description = "API to use: ashlar, etcd_grpc, etcd_json (default ${DEFAULT-VALUE}).")
     Api api;
 
     @Option(
@@ -48,7 +48,7 @@ public final class LoadRun {
             names = "--gather",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Puts that find N requests under way to their store share the next one, as in the Java client"
+            description = "Batch puts while N requests are in flight to their store, as in the Java client"
                     + " (default: each put is a request).")
     int gather;
 
@@ -128,7 +128,7 @@ public final class LoadRun {
 
     private static InetSocketAddress address(URI uri) {
         if (!"http".equals(uri.getScheme()) || uri.getHost() == null) {
-            throw new IllegalArgumentException("the load generator speaks http://host:port alone, not " + uri);
+            throw new IllegalArgumentException("the load generator supports only http://host:port, not " + uri);
         }
         return new InetSocketAddress(uri.getHost(), uri.getPort() < 0 ? HTTP_PORT : uri.getPort());
     }

@@ -42,9 +42,9 @@ final class Help {
                         "  ashlar dev                          start a cluster on this machine",
                         "  ashlar put app/db/url postgres://db write a key",
                         "  ashlar get app/db/url               read it, from any store",
-                        "  ashlar watch app/                   tell what changes below app/",
+                        "  ashlar watch app/                   print the changes below app/",
                         "  ashlar lock nightly -- ./backup.sh  run a command while holding a lock",
-                        "  ashlar status                       who is where, and is all well",
+                        "  ashlar status                       show the stores, the leaders and the health",
                         "",
                         "`ashlar help COMMAND` describes one command."));
         return text.toString();

@@ -72,7 +72,7 @@ public record Programs(Path home) {
     public Path jar(Service service) {
         Path jar = target(service).resolve("quarkus-app/quarkus-run.jar");
         if (!Files.isRegularFile(jar)) {
-            throw new NotBuiltException(jar + " is not there yet. Run `make build` first.");
+            throw new NotBuiltException(jar + " does not exist yet. Run `make build` first.");
         }
         return jar;
     }

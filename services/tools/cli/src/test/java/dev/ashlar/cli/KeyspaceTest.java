@@ -40,7 +40,7 @@ class KeyspaceTest {
         store.answers(204, "");
         assertThat(ashlar("keyspace", "create", "team-a", "--quota", "2GiB", "--rate", "500")
                         .out())
-                .isEqualTo("team-a is there\n");
+                .isEqualTo("team-a is ready\n");
         assertThat(ashlar("keyspace", "delete", "team-a").out()).isEqualTo("team-a deleted\n");
         assertThat(store.asked)
                 .extracting(asked -> asked.method() + " " + asked.uri())

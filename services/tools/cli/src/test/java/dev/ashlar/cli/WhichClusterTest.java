@@ -143,7 +143,7 @@ class WhichClusterTest {
 
         assertThat(ran.exit()).as(ran.err()).isEqualTo(ExitCode.REFUSED.number());
         assertThat(ran.out()).isEmpty();
-        assertThat(ran.err()).contains("did not answer as an Ashlar server does");
+        assertThat(ran.err()).contains("did not respond like an Ashlar server");
     }
 
     @Test

@@ -114,7 +114,7 @@ final class Attempts {
                 if (!Failures.neverArrived(failure)) {
                     arrived = true;
                     if (call.writes()) {
-                        unknown = unknown.or(() -> Optional.of("the connection broke off: " + failures + "."));
+                        unknown = unknown.or(() -> Optional.of("the connection was lost: " + failures + "."));
                     }
                 }
             }

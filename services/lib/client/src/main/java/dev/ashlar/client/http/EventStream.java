@@ -116,7 +116,7 @@ public final class EventStream implements AutoCloseable {
         }
         if (System.nanoTime() - aloneNanos > connection.timeout().toNanos()) {
             throw new UnreachableException(
-                    "nobody can tell of changes any more: " + reason + "."
+                    "no store can continue the watch: " + reason + "."
                             + (lastId.isEmpty() ? "" : " The last cursor is " + lastId),
                     untrusted);
         }

@@ -31,13 +31,13 @@ final class Failures {
     }
 
     UnreachableException nobody() {
-        return new UnreachableException("nobody answered: " + this + ".", untrusted);
+        return new UnreachableException("no server responded: " + this + ".", untrusted);
     }
 
     @Override
     public String toString() {
         return reasons.isEmpty()
-                ? "no time was left to ask"
+                ? "no time was left for the request"
                 : reasons.entrySet().stream()
                         .map(failure -> failure.getKey() + " (" + failure.getValue() + ")")
                         .collect(Collectors.joining(", "));
@@ -48,7 +48,7 @@ final class Failures {
             return "no connection within " + Tls.CONNECT_TIMEOUT.toSeconds() + " s";
         }
         if (failure instanceof HttpTimeoutException) {
-            return "no answer in time";
+            return "no response in time";
         }
         if (failure instanceof ConnectException) {
             return failure.getCause() instanceof UnresolvedAddressException ? "unknown host" : "connection refused";

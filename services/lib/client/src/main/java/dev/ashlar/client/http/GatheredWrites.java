@@ -195,7 +195,7 @@ final class GatheredWrites implements Transport {
             if (answer.status() == 200 || answer.status() == 207) {
                 JsonValue items = JsonValue.parse(answer.body()).path("items");
                 if (items.size() != writes.size()) {
-                    throw new IOException("the answer has " + items.size() + " items of " + writes.size());
+                    throw new IOException("the response has " + items.size() + " items of " + writes.size());
                 }
                 Iterator<JsonValue> item = items.iterator();
                 writes.forEach(one -> one.answer.complete(Optional.of(one.write.answer(answer, item.next()))));
@@ -223,7 +223,7 @@ final class GatheredWrites implements Transport {
             try {
                 return write.await(left(write.endNanos).toNanos());
             } catch (TimeoutException late) {
-                throw new HttpTimeoutException("no answer in time");
+                throw new HttpTimeoutException("no response in time");
             }
         }
     }

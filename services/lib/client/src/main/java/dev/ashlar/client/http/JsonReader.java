@@ -69,7 +69,7 @@ final class JsonReader {
                 throw wrong("':'");
             }
             if (fields.put(name, value(depth)) != null) {
-                throw new IOException("the field " + name + " stands there twice");
+                throw new IOException("the field " + name + " occurs twice");
             }
         } while (takes(','));
         if (!takes('}')) {

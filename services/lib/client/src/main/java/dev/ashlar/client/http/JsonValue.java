@@ -53,7 +53,7 @@ public final class JsonValue implements Iterable<JsonValue> {
         return new AshlarException(
                 "not_understood",
                 answer.status(),
-                answer.from() + " did not answer as an Ashlar server does (status " + answer.status() + ", '"
+                answer.from() + " did not respond like an Ashlar server (status " + answer.status() + ", '"
                         + start.replaceAll("\\p{Cntrl}", " ") + "'). Is it the right address?");
     }
 

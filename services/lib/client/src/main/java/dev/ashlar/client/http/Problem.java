@@ -48,7 +48,7 @@ public record Problem(String code, String detail, int status) {
         }
         return new Problem(
                 "http_" + answer.status(),
-                answer.from() + " answered status " + answer.status()
+                answer.from() + " responded with status " + answer.status()
                         + (answer.status() == 404 ? ": it does not know this request. Is it the right address?" : "."),
                 answer.status());
     }

@@ -57,10 +57,10 @@ public final class Tls {
             trust.init(trusted);
             return trust.getTrustManagers();
         } catch (NoSuchFileException missing) {
-            throw AshlarException.notSent(ErrorCode.INVALID_ARGUMENT, "the authority " + file + " is not there");
+            throw AshlarException.notSent(ErrorCode.INVALID_ARGUMENT, "the CA file " + file + " does not exist");
         } catch (IOException | GeneralSecurityException unusable) {
             throw AshlarException.notSent(
-                    ErrorCode.INVALID_ARGUMENT, "the authority " + file + " cannot be used: " + unusable.getMessage());
+                    ErrorCode.INVALID_ARGUMENT, "the CA file " + file + " cannot be used: " + unusable.getMessage());
         }
     }
 
@@ -83,14 +83,14 @@ public final class Tls {
         String text = String.valueOf(failure.getMessage());
         if (failure instanceof SSLException) {
             String advice = untrusted(failure)
-                    ? ": its certificate is of an authority that is not believed"
+                    ? ": its certificate is from a CA that is not trusted"
                     : text.contains("plaintext") || text.contains("unrecognized SSL message")
-                            ? ": it does not speak TLS; name it http://"
+                            ? ": it does not use TLS; use http://"
                             : ": " + text;
             return Optional.of("no TLS connection" + advice);
         }
         if (text.contains("received no bytes") || text.contains("Connection reset")) {
-            return Optional.of("connection closed; a server that speaks TLS is named https://");
+            return Optional.of("connection closed; if the server uses TLS, use https://");
         }
         return Optional.empty();
     }

@@ -325,7 +325,7 @@ public final class DataDirectory implements AutoCloseable {
                     .findFirst();
             if (stranger.isPresent()) {
                 throw new StartRefusedException("data directory " + path + " holds '" + stranger.get()
-                        + "' but no file '" + DISK + "': it is damaged, or no data directory. Restore the file,"
+                        + "' but no file '" + DISK + "': it is damaged, or is not a data directory. Restore the file,"
                         + " or empty the directory to start with a new disk id");
             }
         }

@@ -41,7 +41,7 @@ final class TurnWatch {
         TASKS("messages and other tasks"),
         TIMERS("timers"),
         PROPOSALS("proposals"),
-        STATES("states and answers"),
+        STATES("applying entries and responding"),
         SYNC("the start of a sync");
 
         private final String label;
@@ -94,7 +94,7 @@ final class TurnWatch {
         if (nowNanos - loggedNanos >= LOG_EVERY_NANOS) {
             loggedNanos = nowNanos;
             LOG.info(
-                    "An engine turn took {} ms, during which this process answered no peer: {}",
+                    "An engine turn took {} ms, during which this process responded to no peer: {}",
                     TimeUnit.NANOSECONDS.toMillis(tookNanos),
                     Arrays.stream(Step.values())
                             .map(step ->

@@ -40,7 +40,7 @@ public final class BodyForm {
                     ErrorCode.UNSUPPORTED_MEDIA_TYPE,
                     "Content-Encoding " + coding.get()
                             + " is not supported. Nothing was changed; send the body without it, or"
-                            + " give a packed value its own Content-Type, such as application/gzip"));
+                            + " give a compressed value its own Content-Type, such as application/gzip"));
         }
         if (isPart(request.headers())) {
             return Optional.of(

@@ -101,7 +101,7 @@ public final class Origins {
             throw new ApiException(
                     ErrorCode.FORBIDDEN,
                     "a web page of " + (origin == null ? "another origin" : origin)
-                            + " may not change this cluster, which asks for no tokens. Nothing was changed. Name the origin in"
+                            + " may not change this cluster, which has no authentication. Nothing was changed. Name the origin in"
                             + " ASHLAR_CORS_ORIGINS to permit it");
         }
     }

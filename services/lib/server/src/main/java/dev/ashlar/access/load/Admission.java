@@ -82,7 +82,7 @@ public final class Admission {
                     routing,
                     new ApiException(
                             ErrorCode.TOO_MANY_REQUESTS,
-                            "more requests are under way than this process can serve in time. Nothing was changed",
+                            "more requests are in flight than this process can serve in time. Nothing was changed",
                             RETRY_AFTER_MS));
         }
     }

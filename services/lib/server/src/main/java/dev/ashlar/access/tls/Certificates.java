@@ -170,7 +170,7 @@ public final class Certificates implements AutoCloseable {
                 LOG.info("the certificates have been read again");
             }
             if (clients.isPresent() && clients.get().refresh()) {
-                LOG.info("the authorities of clients have been read again");
+                LOG.info("the client CAs have been read again");
             }
             lastProblem = "";
         } catch (IOException | RuntimeException unusable) {

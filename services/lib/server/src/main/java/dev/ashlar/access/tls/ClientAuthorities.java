@@ -46,8 +46,8 @@ final class ClientAuthorities {
     private X509ExtendedTrustManager parse(byte[] pem) throws IOException {
         X509ExtendedTrustManager parsed = Pem.trust(pem, file.toString());
         if (keysOf(parsed).stream().anyMatch(keysOf(ofCluster)::contains)) {
-            throw new IOException(file + " has an authority of the cluster, whose certificates open the Raft port."
-                    + " Give clients an authority of their own");
+            throw new IOException(file + " contains the cluster's CA, whose certificates give access to the Raft port."
+                    + " Use a separate CA for clients");
         }
         return parsed;
     }

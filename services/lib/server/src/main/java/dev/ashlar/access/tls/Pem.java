@@ -40,7 +40,7 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
     static byte[] bytes(Path file) throws IOException {
         if (!Files.isReadable(file) || Files.size(file) > FILE_BYTES_MAX) {
             throw new IOException(
-                    file + " is not there, cannot be read, or has more than " + FILE_BYTES_MAX + " bytes");
+                    file + " does not exist, cannot be read, or has more than " + FILE_BYTES_MAX + " bytes");
         }
         return Files.readAllBytes(file);
     }

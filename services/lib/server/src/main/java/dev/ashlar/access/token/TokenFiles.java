@@ -80,7 +80,7 @@ public final class TokenFiles implements AutoCloseable {
         try {
             lookOnce();
         } catch (RuntimeException bug) {
-            LOG.error("the files of tokens could not be looked at", bug);
+            LOG.error("the token files could not be checked", bug);
         }
     }
 

@@ -65,7 +65,7 @@ final class TokenParser {
                 throw new BadTokenFileException(where + ": \"token_sha256\" must be 64 hexadecimal digits");
             }
             if (!hashes.add(hash.toLowerCase(java.util.Locale.ROOT))) {
-                throw new BadTokenFileException(where + ": the same \"token_sha256\" stands there twice");
+                throw new BadTokenFileException(where + ": the same \"token_sha256\" occurs twice");
             }
             read.add(Map.entry(HexFormat.of().parseHex(hash), token(tokens.get(i), where)));
         }

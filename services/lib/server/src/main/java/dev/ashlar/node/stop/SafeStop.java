@@ -62,7 +62,7 @@ public final class SafeStop {
             if (!answer.reasons().equals(reported)) {
                 reported = answer.reasons();
                 LOG.infof(
-                        "stop requested, but the cluster still needs this process; serving on until it may stop: %s",
+                        "stop requested, but the cluster still needs this process; still serving until it may stop: %s",
                         String.join("; ", reported));
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ASK_EVERY_MS));

@@ -89,7 +89,7 @@ public class LockRoute {
                 request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
         if (!acquire && !read && !request.method().equals(HttpMethod.DELETE)) {
             request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, POST, DELETE");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of a lock");
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not supported for a lock");
         }
         boolean release = !acquire && !read;
         QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());

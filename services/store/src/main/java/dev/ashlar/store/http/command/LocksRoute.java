@@ -55,7 +55,7 @@ public class LocksRoute {
     private void handle(HttpServerRequest request) {
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of " + PATH);
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not supported for " + PATH);
         }
         QueryString query = QueryString.parse(request.query(), Set.of("prefix", "limit"));
         int max = query.number("limit", 1, Limits.LOCKS_LISTED_MAX, Limits.LOCKS_LISTED_MAX);

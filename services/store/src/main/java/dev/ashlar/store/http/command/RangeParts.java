@@ -85,7 +85,7 @@ final class RangeParts {
             case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
                 failed(shard, new ApiException(code, detail));
             case Outcome.Applied(KvResult other) ->
-                failed(shard, new ApiException(ErrorCode.INTERNAL, "a range was answered by " + other));
+                failed(shard, new ApiException(ErrorCode.INTERNAL, "a range got the unexpected result " + other));
             case Outcome.Failed(ApiException failure) -> failed(shard, failure);
         }
     }

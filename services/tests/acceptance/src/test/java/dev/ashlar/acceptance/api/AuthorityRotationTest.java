@@ -71,7 +71,7 @@ class AuthorityRotationTest {
 
             rotateAuthority(directory);
             cluster.await("all to show a certificate of the new authority", () -> all(cluster, after, after));
-            assertThat(all(cluster, after, before)).as("both are believed").isTrue();
+            assertThat(all(cluster, after, before)).as("both CAs are trusted").isTrue();
 
             rotateAuthority(directory);
             cluster.await("nobody to believe the old authority", () -> cluster.processes().parallelStream()

@@ -98,8 +98,7 @@ class TlsTest {
         assertThat(put.exit()).as(put.output()).isZero();
         AshlarCli.Ran get = AshlarCli.run(url, "get", "tls/cli", "--cacert", authority);
         assertThat(get.output().strip()).isEqualTo("x");
-        assertThat(AshlarCli.run(url, "get", "tls/cli").output())
-                .contains("an authority that is not believed", "--cacert");
+        assertThat(AshlarCli.run(url, "get", "tls/cli").output()).contains("a CA that is not trusted", "--cacert");
         assertThat(AshlarCli.run(store.ports().url(), "get", "tls/cli").output())
                 .contains("https://");
         assertThat(AshlarCli.run(url, "get", "tls/cli", "--cacert", directory.resolve("none"))

@@ -79,8 +79,8 @@ class RolloutCommandsTest {
         refused("3 is the least", "scale", "2");
         refused("no release of store", "rollback");
         rollout("release", "2.0.0");
-        refused("a release is under way", "release", "3.0.0");
-        refused("a release is under way", "scale", "5");
+        refused("a release is in progress", "release", "3.0.0");
+        refused("a release is in progress", "scale", "5");
         Path replicas = clone.resolve("gitops/overlays/rolling/store/replicas.yaml");
         String committed = Files.readString(replicas);
         Files.writeString(replicas, committed + "# by hand\n");
@@ -294,7 +294,7 @@ class RolloutCommandsTest {
             }
         }
         assertThat(process.waitFor()).isEqualTo(130);
-        assertThat(text.toString()).contains("interrupted: ", "To go on: make release VERSION=2.0.0 again");
+        assertThat(text.toString()).contains("interrupted: ", "To continue: make release VERSION=2.0.0 again");
     }
 
     @Test

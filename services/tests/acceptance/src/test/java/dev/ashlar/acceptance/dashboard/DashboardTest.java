@@ -44,7 +44,7 @@ class DashboardTest extends Dashboard {
         picture("locks-phone", PHONE, false);
 
         browser.click("Release…");
-        browser.awaitText("worker-1 holds it, and may still work");
+        browser.awaitText("worker-1 holds it, and may keep working");
         browser.click("Release it");
         browser.awaitText("job/1 is free.");
         browser.awaitText("No lock that begins with job/ is held.");
@@ -92,7 +92,7 @@ class DashboardTest extends Dashboard {
                 + " {name: 'c-2', http_address: 'a:2', leader: false}]");
         browser.awaitText("12.5 reads, 3 writes, 0.3 failed");
         assertThat(texts("td[data-label='Latency (p99)']")).containsExactly("5 ms");
-        assertThat(texts("td[data-label='Role']")).containsExactly("does not answer", "follows");
+        assertThat(texts("td[data-label='Role']")).containsExactly("does not respond", "follows");
 
         changeCluster("for (const store of view.stores) { delete store.load; delete store.alarms; }"
                 + " delete view.coordinators; delete view.problems; view.source = 'an older coordinator'");
@@ -139,7 +139,7 @@ class DashboardTest extends Dashboard {
 
         browser.click("Drain…");
         browser.click("Drain store-0");
-        browser.awaitText("ordered. The events tell how it goes on.");
+        browser.awaitText("ordered. The events show its progress.");
         browser.click("Undrain…");
         browser.click("Undrain store-0");
         browser.awaitTrue("document.querySelector('td[data-label=State]').textContent === 'serving'");

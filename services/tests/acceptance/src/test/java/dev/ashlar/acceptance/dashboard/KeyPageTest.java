@@ -85,8 +85,8 @@ class KeyPageTest extends Dashboard {
         picture("history-phone", PHONE, false);
         browser.eval("document.querySelectorAll('#history button')[1].click()");
         browser.click("Locks");
-        browser.awaitText("What the form has is not saved.");
-        browser.click("Go on editing");
+        browser.awaitText("Your changes are not saved.");
+        browser.click("Keep editing");
         browser.click("Save");
         browser.awaitText("Saved.");
         assertThat(stored("past/a")).isEqualTo("second");
@@ -136,7 +136,7 @@ class KeyPageTest extends Dashboard {
                         .asText())
                 .isEqualTo("mine,theirs");
         picture("conflict", WIDE, false);
-        browser.click("Go on editing");
+        browser.click("Keep editing");
         assertThat(stored("both")).isEqualTo("theirs");
         browser.click("Save");
         browser.awaitText("Saved.");
@@ -153,7 +153,7 @@ class KeyPageTest extends Dashboard {
         put("both", "theirs again");
         browser.click("Delete…");
         browser.click("Delete it");
-        browser.awaitText("Somebody else wrote this key. Delete it all the same?");
+        browser.awaitText("Somebody else wrote this key. Delete it anyway?");
         browser.click("Keep it");
         assertThat(stored("both")).isEqualTo("theirs again");
     }
@@ -202,7 +202,7 @@ class KeyPageTest extends Dashboard {
         assertThat(stored("odd/lines")).isEqualTo("a\r\nb\r\n");
         put("odd/bytes", "\u0000\u0001PNG", "image/png");
         browser.load(page + "#/key/odd%2Fbytes");
-        browser.awaitText("This is no text, but 5 bytes of image/png");
+        browser.awaitText("This is not text, but 5 bytes of image/png");
         browser.awaitText("00 01 50 4e 47");
     }
 
@@ -217,8 +217,8 @@ class KeyPageTest extends Dashboard {
         browser.click("Edit");
         browser.type("text", "new");
         browser.click("Locks");
-        browser.awaitText("What the form has is not saved.");
-        browser.click("Go on editing");
+        browser.awaitText("Your changes are not saved.");
+        browser.click("Keep editing");
         browser.awaitTrue("!document.getElementById('question').open");
         assertThat(browser.eval("location.hash").asText()).isEqualTo("#/key/typed");
         browser.click("Locks");

@@ -177,7 +177,7 @@ class KeysPageTest extends Dashboard {
                         "it is not a JSON object",
                         "4",
                         "import/no",
-                        "the value is not text in base64; plain text stands in the field text");
+                        "the value is not text in base64; put plain text in the field text");
         browser.click("Close");
         assertThat(get("import/no").statusCode()).isEqualTo(404);
         browser.click("Import…");

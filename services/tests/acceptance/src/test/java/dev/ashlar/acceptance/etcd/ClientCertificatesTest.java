@@ -68,8 +68,7 @@ class ClientCertificatesTest {
             believe(secrets.certs());
             store.start();
             assertThat(store.awaitExit(60)).isPositive();
-            assertThat(store.logContains("Give clients an authority of their own"))
-                    .isTrue();
+            assertThat(store.logContains("Use a separate CA for clients")).isTrue();
         }
     }
 

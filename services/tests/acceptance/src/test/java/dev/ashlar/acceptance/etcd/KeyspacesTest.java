@@ -43,7 +43,7 @@ class KeyspacesTest {
                             .asText())
                     .contains("no such keyspace", "ashlar keyspace ls");
 
-            assertThat(run(etcd, "create", "team-a", "--quota", "1MiB")).isEqualTo("team-a is there\n");
+            assertThat(run(etcd, "create", "team-a", "--quota", "1MiB")).isEqualTo("team-a is ready\n");
             for (ServerProcess store : stores) {
                 assertThat(TEAM.call(store, "kv/range", ALL)
                                 .path("header")

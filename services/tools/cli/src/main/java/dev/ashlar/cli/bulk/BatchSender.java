@@ -97,7 +97,9 @@ public final class BatchSender {
         }
         if (at != items.size()) {
             throw new AshlarException(
-                    "not_understood", 200, "the store answered " + at + " of " + items.size() + " items of a batch.");
+                    "not_understood",
+                    200,
+                    "the store returned results for " + at + " of " + items.size() + " items of a batch.");
         }
     }
 

@@ -32,7 +32,7 @@ public final class ContextCommand implements Command {
                 .flag("--remove", "Forget NAME.")
                 .examples(
                         "  ashlar context prod -e https://ashlar.example:8080 --token-file ~/.ashlar-prod",
-                        "  ashlar context                               which there are; * is asked by itself",
+                        "  ashlar context                               list them; * marks the selected one",
                         "  ashlar context dev",
                         "  ashlar get app/flag --context prod");
     }
@@ -74,7 +74,9 @@ public final class ContextCommand implements Command {
             contexts.use(name);
         }
         contexts.save();
-        session.terminal().out().println(name + (given.has("--remove") ? " forgotten" : " is asked from now on"));
+        session.terminal()
+                .out()
+                .println(name + (given.has("--remove") ? " forgotten" : " is now the selected context"));
         for (String variable : List.of("ASHLAR_ENDPOINT", "ASHLAR_CONTEXT")) {
             if (!given.has("--remove")
                     && !session.terminal().variable(variable, "").isEmpty()) {

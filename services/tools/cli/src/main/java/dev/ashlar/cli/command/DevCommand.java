@@ -52,14 +52,14 @@ public final class DevCommand implements Command {
                 .otherwise("0")
                 .flag(
                         "--etcd",
-                        "Insist on etcd's API, on ports 2379 + i. Without it, a taken port or older data leaves the API off.")
+                        "Require etcd's API, on ports 2379 + i. Without it, a taken port or older data leaves the API off.")
                 .flag("--fresh", "Delete the data of earlier runs first.")
                 .flag("--native", "In a checkout: run native executables (services/*/target/*-runner) instead of jars.")
                 .examples(
                         "  ashlar dev",
                         "  ashlar dev --shards 6 --data .six            another cluster's data",
                         "  ashlar dev --port-offset 1000 --data .two    a second cluster next to the first",
-                        "  ashlar dev --fresh                           forget the data of earlier runs",
+                        "  ashlar dev --fresh                           delete the data of earlier runs",
                         "",
                         "ASHLAR_DEV_JAVA_OPTS is added to the JVM options of all processes, e.g. '-Xmx512m'.");
     }

@@ -53,7 +53,7 @@ public final class EventsCommand implements Command {
                 .examples(
                         "  ashlar events",
                         "  ashlar events --limit 20                     the newest 20",
-                        "  ashlar events -f                             go on until Ctrl-C",
+                        "  ashlar events -f                             follow until Ctrl-C",
                         "  ashlar events --after 120 -o json");
     }
 

@@ -79,7 +79,7 @@ public final class KeyspaceCommand implements Command {
                 }
             }
         }
-        change(session, "PUT", PATH + "/" + Paths.encoded(name) + Paths.query(query), name + " is there");
+        change(session, "PUT", PATH + "/" + Paths.encoded(name) + Paths.query(query), name + " is ready");
     }
 
     private static JsonValue keyspaces(Session session) throws InterruptedException {

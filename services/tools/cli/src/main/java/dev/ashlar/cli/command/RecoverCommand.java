@@ -28,12 +28,11 @@ public final class RecoverCommand implements Command {
     @Override
     public Syntax syntax() {
         return new Syntax(
-                        "recover",
-                        "Make a backup of the disks of stores that do not run, after a quorum was lost for good.")
+                        "recover", "Make a backup from the disks of stopped stores, after a permanent loss of quorum.")
                 .description(
-                        "The disks are not changed. Of each shard the replica that goes furthest is taken, to the end"
-                                + " of its log. What these disks had not heard of is lost: writes that only other stores"
-                                + " had acknowledged. Writes that nobody acknowledged may be in it.")
+                        "The disks are not changed. For each shard the most advanced replica is replayed to the end"
+                                + " of its log. Writes are lost if only other stores"
+                                + " had them. Unacknowledged writes may be included.")
                 .list("--from", "DIR", "Data directory of a stopped store; may be given for each disk that is left.")
                 .required()
                 .argument("FILE", "Must not exist.")

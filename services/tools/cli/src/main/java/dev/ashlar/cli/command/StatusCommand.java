@@ -34,7 +34,7 @@ public final class StatusCommand implements Command {
                 .option("--frames", "N", "With --watch: end after N frames.")
                 .footer(
                         "In the table of shards:",
-                        "  L leads the shard · F follows and votes · l learns (does not vote) · ! its store is away · ? no leader",
+                        "  L leads the shard · F follows and votes · l learns (does not vote) · ! its store is down · ? no leader",
                         "",
                         "Examples:",
                         "  ashlar status",

@@ -37,7 +37,7 @@ public final class DefaultEtcd {
             return with;
         }
         out.println("Note: etcd's API is off, since port " + taken.getFirst()
-                + " is taken. Stop what has it, or use --port-offset N.");
+                + " is taken. Stop the process that uses it, or use --port-offset N.");
         return options;
     }
 

@@ -237,7 +237,7 @@ public final class Parser {
             }
         }
         if (next < words.size()) {
-            throw new WrongSyntax(syntax, "'" + words.get(next) + "' is one word too many");
+            throw new WrongSyntax(syntax, "'" + words.get(next) + "' is an unexpected argument");
         }
     }
 
