@@ -3,7 +3,9 @@ package dev.ashlar.store.keyspace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
@@ -21,6 +23,7 @@ import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Overlay;
 import dev.ashlar.etcd.state.ResponseSize;
+import dev.ashlar.etcd.state.RowKey;
 import dev.ashlar.etcd.state.RowKeys;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.etcd.state.Versions;
@@ -40,6 +43,10 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private final Table.Changing rows = new Turn();
     private final Table newest = new Newest();
     private final RowCache cache;
+
+    /** Counters of the keyspaces that this turn has changed. Every command changes them, and the batch gets them once. */
+    private final Map<RowKey, byte[]> counters = new HashMap<>();
+
     private final VisibleKeyspaces visible = new VisibleKeyspaces();
 
     /** Numbers of the keyspaces that were changed in this turn. */
@@ -64,6 +71,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     protected final void forgetRows() {
         isWriting = true;
         turn.clear();
+        counters.clear();
         stateInCache = cache.newState();
     }
 
@@ -130,6 +138,8 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** Must be called before a turn is written. */
     protected final void keyspacesToBeWritten() {
+        counters.forEach((key, row) -> batch().put(key.bytes(), row));
+        counters.clear();
         isWriting = true;
     }
 
@@ -217,13 +227,20 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         public void put(byte[] key, byte[] value) {
             turn.put(key, value);
             cache.changed(stateInCache, key, Optional.of(value));
-            batch().put(key, value);
+            if (RowKeys.isCounters(key)) {
+                counters.put(RowKey.of(key), value);
+            } else {
+                batch().put(key, value);
+            }
         }
 
         @Override
         public void delete(byte[] key) {
             turn.delete(key);
             cache.changed(stateInCache, key, Optional.empty());
+            if (RowKeys.isCounters(key)) {
+                counters.remove(RowKey.of(key));
+            }
             batch().delete(key);
         }
     }

@@ -163,6 +163,11 @@ public final class RowKeys {
         return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == NEWEST;
     }
 
+    /** Whether a row of the shard is the {@link #counters} of a keyspace. */
+    public static boolean isCounters(byte[] row) {
+        return row.length == PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == COUNTERS;
+    }
+
     /** The keyspace of a row of {@link #NEWEST}; empty for any other row of the shard. */
     static OptionalInt keyspaceOfNewest(byte[] row) {
         return isNewest(row) ? OptionalInt.of(ByteBuffer.wrap(row).getInt(1)) : OptionalInt.empty();

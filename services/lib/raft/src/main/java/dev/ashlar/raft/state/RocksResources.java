@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
-import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.Env;
@@ -39,7 +38,7 @@ public final class RocksResources implements AutoCloseable {
     private final WriteBufferManager writeBuffers;
     private final RateLimiter rateLimiter;
     private final BloomFilter bloom;
-    private final CompressionOptions bottommostCompression;
+
     private final Options options;
     private final ExecutorService background;
 
@@ -75,7 +74,7 @@ public final class RocksResources implements AutoCloseable {
         rateLimiter =
                 new RateLimiter(budget.backgroundBytesPerSecond() == 0 ? 1L << 40 : budget.backgroundBytesPerSecond());
         bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
-        bottommostCompression = new CompressionOptions().setEnabled(true).setLevel(1);
+
         Env.getDefault()
                 .setBackgroundThreads(budget.compactionThreads(), Priority.LOW)
                 .setBackgroundThreads(FLUSH_THREADS, Priority.HIGH);
@@ -114,10 +113,9 @@ public final class RocksResources implements AutoCloseable {
                 .setLevel0StopWritesTrigger(80)
                 // Under load, files of level 0 are soon rewritten, and compressing them would cost a third of a flush.
                 // An idle shard keeps fewer files there than trigger a compaction. The last type applies to all levels
-                // below.
+                // below. ZSTD would make every compaction of the last level several times as expensive as LZ4.
                 .setCompressionPerLevel(List.of(CompressionType.NO_COMPRESSION, CompressionType.LZ4_COMPRESSION))
-                .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
-                .setBottommostCompressionOptions(bottommostCompression)
+
                 // Write back steadily: a burst of dirty pages would delay the fsync of the Raft log.
                 .setBytesPerSync(MIB)
                 .setAvoidUnnecessaryBlockingIO(true)
@@ -172,7 +170,7 @@ public final class RocksResources implements AutoCloseable {
             return;
         }
         options.close();
-        bottommostCompression.close();
+
         bloom.close();
         rateLimiter.close();
         writeBuffers.close();

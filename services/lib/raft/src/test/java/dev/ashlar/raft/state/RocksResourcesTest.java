@@ -19,7 +19,7 @@ class RocksResourcesTest {
     /** Compression types of the blocks as reported by the files, by number in RocksDB's {@code CompressionType}. */
     private static final String NONE = ";;";
 
-    private static final String ZSTD_ALONE = "BuiltinV2;07;";
+    private static final String LZ4_ALONE = "BuiltinV2;04;";
 
     @TempDir
     private Path directory;
@@ -38,7 +38,7 @@ class RocksResourcesTest {
             }
             assertThat(compressions(db)).containsExactly(NONE);
             db.compactRange();
-            assertThat(compressions(db)).containsExactly(ZSTD_ALONE);
+            assertThat(compressions(db)).containsExactly(LZ4_ALONE);
         }
     }
 
