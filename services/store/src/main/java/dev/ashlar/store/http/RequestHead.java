@@ -1,6 +1,7 @@
 package dev.ashlar.store.http;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,6 +25,27 @@ record RequestHead(
 
     private static final String VERSION = " HTTP/1.1";
     private static final int LENGTH_DIGITS_MAX = 9;
+
+    /** Headers of clients, proxies and tracers that change no response. A name that ends with a hyphen is a prefix. */
+    private static final List<String> IGNORED = List.of(
+            "user-agent",
+            "accept",
+            "accept-encoding",
+            "accept-language",
+            "forwarded",
+            "via",
+            "x-forwarded-",
+            "x-real-ip",
+            "x-request-id",
+            "x-envoy-",
+            "l5d-",
+            "traceparent",
+            "tracestate",
+            "baggage",
+            "b3",
+            "x-b3-",
+            "uber-trace-id",
+            "x-amzn-trace-id");
 
     /** What the first bytes of a request are. */
     sealed interface Parsed {}
@@ -148,11 +170,19 @@ record RequestHead(
                     || is("upgrade", from, colon)) {
                 return false;
             } else {
-                isPlain &= is("user-agent", from, colon)
-                        || is("accept", from, colon)
-                        || is("accept-encoding", from, colon);
+                isPlain &= isIgnored(from, colon);
             }
             return true;
+        }
+
+        private boolean isIgnored(int from, int colon) {
+            for (String name : IGNORED) {
+                int end = name.endsWith("-") ? Math.min(colon, from + name.length()) : colon;
+                if (is(name, from, end)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private boolean isHost(int from, int end) {

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -63,6 +64,17 @@ class RequestHeadTest {
         RequestHead.Whole whole = (RequestHead.Whole) parse("GET / HTTP/1.1|" + headers + "|");
 
         assertThat(whole.head().isPlain()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "X-Forwarded-For, true", "X-Request-Id, true", "traceparent, true", "x-envoy-attempt-count, true",
+        "X-Forwarded, false", "Via-Cache, false", "Ashlar-Forwarded, false", "Origin, false"
+    })
+    void headersOfProxiesAndTracersLeaveARequestPlain(String name, boolean isPlain) {
+        RequestHead.Whole whole = (RequestHead.Whole) parse("GET / HTTP/1.1|Host: a|" + name + ": 1||");
+
+        assertThat(whole.head().isPlain()).isEqualTo(isPlain);
     }
 
     @ParameterizedTest
