@@ -28,7 +28,7 @@ import dev.ashlar.acceptance.history.Outcome;
  *
  * <p>Thread-safe.
  */
-public final class KvClient {
+public final class KvClient implements KeyClient {
     private static final int VALUE_BYTES = 64;
 
     private final HttpClient http = HttpClient.newBuilder()
@@ -47,7 +47,7 @@ public final class KvClient {
         this.token = token;
     }
 
-    /** Sends one request to the store at {@code url}, and waits for the answer for at most {@code timeout}. */
+    @Override
     public Outcome send(String url, String key, Call call, Duration timeout) throws InterruptedException {
         HttpRequest request = request(url, key, call).timeout(timeout).build();
         try {

@@ -27,7 +27,7 @@ public final class Workload implements AutoCloseable {
 
     private final Stores stores;
     private final History history;
-    private final KvClient client;
+    private final KeyClient client;
     private final AtomicLong nextValue;
     private final List<String> keys;
     private final Map<String, Long> lastSeen = new ConcurrentHashMap<>();
@@ -47,8 +47,20 @@ public final class Workload implements AutoCloseable {
      * @param values source of the numbers for values; shared with all other writers of the history
      */
     public Workload(Stores stores, History history, AtomicLong values, List<String> keys, int clients, long seed) {
+        this(stores, new KvClient(stores.token()), history, values, keys, clients, seed);
+    }
+
+    /** Starts clients of any API. */
+    public Workload(
+            Stores stores,
+            KeyClient client,
+            History history,
+            AtomicLong values,
+            List<String> keys,
+            int clients,
+            long seed) {
         this.stores = stores;
-        this.client = new KvClient(stores.token());
+        this.client = client;
         this.history = history;
         this.nextValue = values;
         this.keys = List.copyOf(keys);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -21,8 +22,10 @@ import dev.ashlar.acceptance.history.Outcome;
 import dev.ashlar.acceptance.kill.MemberChanges.Change;
 import dev.ashlar.acceptance.placement.Reads;
 import dev.ashlar.acceptance.workload.Figures;
+import dev.ashlar.acceptance.workload.KeyClient;
 import dev.ashlar.acceptance.workload.KvClient;
 import dev.ashlar.acceptance.workload.ShardProbes;
+import dev.ashlar.acceptance.workload.Stores;
 import dev.ashlar.acceptance.workload.Workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,6 +61,9 @@ final class KillLoop {
     private final List<String> keys =
             IntStream.range(0, KEYS).mapToObj(i -> "key/" + i).toList();
 
+    private final LongAdder etcdWrites = new LongAdder();
+    private int etcdClients;
+
     private KillLoop(String name, LocalCluster cluster, int rounds, boolean membersChange) {
         this.name = name;
         this.cluster = cluster;
@@ -74,6 +80,16 @@ final class KillLoop {
     static void run(String name, ClusterSize size, int rounds, boolean restartedBefore, Settings settings) {
         try (LocalCluster cluster = LocalCluster.start(name, size, settings)) {
             new KillLoop(name, cluster, rounds, false).run(restartedBefore);
+        }
+    }
+
+    /** Runs the loop on a new cluster with one shard, where half of the clients use etcd's API on the same keys. */
+    static void runWithBothApis(String name, int rounds, Settings settings) {
+        try (LocalCluster cluster = LocalCluster.start(name, ClusterSize.STANDARD, settings)) {
+            KillLoop loop = new KillLoop(name, cluster, rounds, false);
+            loop.etcdClients = loop.clients / 2;
+            loop.run(false);
+            assertThat(loop.etcdWrites.sum()).as("writes through etcd's API").isGreaterThan(rounds * 10L);
         }
     }
 
@@ -97,7 +113,8 @@ final class KillLoop {
         }
         List<String> allUrls =
                 cluster.stores().stream().map(store -> store.ports().url()).toList();
-        try (Workload load = new Workload(allUrls, history, values, keys, clients, seed)) {
+        try (Workload etcdLoad = etcdLoad(probes.keys().getFirst());
+                Workload load = new Workload(allUrls, history, values, keys, clients - etcdClients, seed)) {
             for (int round = 0; round < rounds; round++) {
                 round(round, probes);
             }
@@ -132,6 +149,42 @@ final class KillLoop {
         assertThat(HistoryCheck.of(withStaleRead(), cluster.size().shards()).problems())
                 .as("a planted stale read is caught")
                 .isNotEmpty();
+    }
+
+    private Workload etcdLoad(String probedKey) {
+        List<String> urls = cluster.stores().stream()
+                .map(store -> "http://127.0.0.1:" + store.etcdPort())
+                .toList();
+        KeyClient etcd = new EtcdKeyClient(etcdClients == 0 ? 0 : revisionOffset(urls.getFirst(), probedKey));
+        KeyClient counted = (url, key, call, timeout) -> {
+            Outcome outcome = etcd.send(url, key, call, timeout);
+            etcdWrites.add(outcome instanceof Outcome.Written ? 1 : 0);
+            return outcome;
+        };
+        return new Workload(new Stores(urls, ""), counted, history, values, keys, etcdClients, -seed);
+    }
+
+    /** The revision of the keyspace minus that of the shard, from one version of a key. */
+    private long revisionOffset(String etcdUrl, String key) {
+        AtomicLong offset = new AtomicLong();
+        cluster.await("the same version by both APIs", () -> {
+            if (read(new EtcdKeyClient(0), etcdUrl, key) instanceof Outcome.Found byEtcd
+                    && read(new KvClient(), runningUrls().getFirst(), key) instanceof Outcome.Found byKv) {
+                offset.set(byEtcd.revision() - byKv.revision());
+                return byEtcd.value() == byKv.value();
+            }
+            return false;
+        });
+        return offset.get();
+    }
+
+    private static Outcome read(KeyClient client, String url, String key) {
+        try {
+            return client.send(url, key, new Call.Get(), LocalCluster.WAIT_MAX);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(interrupted);
+        }
     }
 
     /**

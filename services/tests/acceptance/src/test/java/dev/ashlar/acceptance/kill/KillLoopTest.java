@@ -35,10 +35,10 @@ class KillLoopTest {
         KillLoop.run("kill-loop-24", ClusterSize.MANY_SHARDS, ROUNDS / 2, true, LARGER_MACHINES);
     }
 
-    /** One shard, the default, with etcd's API on: every store serves its reads, on several event loops. */
+    /** One shard, the default, with both APIs on the same keys: every store serves its reads, on several event loops. */
     @Test
     void losesNothingWithOneShard() {
-        KillLoop.run("kill-loop-1", ClusterSize.STANDARD, ROUNDS, false, BOTH_APIS);
+        KillLoop.runWithBothApis("kill-loop-1", ROUNDS, BOTH_APIS);
     }
 
     /** With a fourth store, so that each store can leave. Three rounds contain one change of each kind. */
