@@ -564,6 +564,7 @@ components:
           - draining
           - disk_full
           - stale
+          - restoring
           - timeout
           - keyspace_full
     StoreName:

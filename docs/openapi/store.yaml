@@ -115,7 +115,7 @@ paths:
           description: "A fault of the server, which its log tells: internal"
         "503":
           description: "Not now, nothing was changed; try again after Retry-After:\
-            \ no_leader, draining, disk_full, stale"
+            \ no_leader, draining, disk_full, stale, restoring"
     put:
       operationId: put
       summary: Write a key
@@ -851,6 +851,77 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+  /v1/restore:
+    put:
+      operationId: closeKeys
+      summary: "Closes the keys to clients for a restore, at data format 4"
+      tags:
+      - cluster
+      responses:
+        "200":
+          description: Requests for keys get 503 restoring until the keys are opened
+          content:
+            application/json:
+              schema:
+                type: object
+                required:
+                - closed
+                properties:
+                  closed:
+                    type: boolean
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+    delete:
+      operationId: openKeys
+      summary: Opens the keys to clients after a restore
+      tags:
+      - cluster
+      responses:
+        "200":
+          description: The keys are open
+          content:
+            application/json:
+              schema:
+                type: object
+                required:
+                - closed
+                properties:
+                  closed:
+                    type: boolean
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
   /v1/keyspaces:
     get:
       operationId: keyspaces
@@ -1314,7 +1385,7 @@ components:
             $ref: "#/components/schemas/Problem"
     unavailable:
       description: "Not now, nothing was changed; try again after Retry-After: no_leader,\
-        \ draining, disk_full, stale"
+        \ draining, disk_full, stale, restoring"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -1453,6 +1524,7 @@ components:
           - draining
           - disk_full
           - stale
+          - restoring
           - timeout
           - keyspace_full
         owner:

@@ -62,7 +62,7 @@ paths:
         '414': {description: 'The key is too long: key_too_long'}
         '429': {description: 'Not now, nothing was changed; try again after Retry-After: too_many_requests'}
         '500': {description: 'A fault of the server, which its log tells: internal'}
-        '503': {description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale'}
+        '503': {description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale, restoring'}
     put:
       operationId: put
       summary: Write a key
@@ -430,6 +430,43 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+  /v1/restore:
+    put:
+      operationId: closeKeys
+      summary: Closes the keys to clients for a restore, at data format 4
+      tags: [cluster]
+      responses:
+        '200':
+          description: Requests for keys get 503 restoring until the keys are opened
+          content:
+            application/json: {schema: {type: object, properties: {closed: {type: boolean}}, required: [closed]}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '429': {$ref: '#/components/responses/later'}
+        '500': {$ref: '#/components/responses/internal'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+    delete:
+      operationId: openKeys
+      summary: Opens the keys to clients after a restore
+      tags: [cluster]
+      responses:
+        '200':
+          description: The keys are open
+          content:
+            application/json: {schema: {type: object, properties: {closed: {type: boolean}}, required: [closed]}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '429': {$ref: '#/components/responses/later'}
+        '500': {$ref: '#/components/responses/internal'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
   /v1/keyspaces:
     get:
       operationId: keyspaces
@@ -672,7 +709,7 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unavailable:
-      description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale'
+      description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale, restoring'
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
@@ -750,7 +787,7 @@ components:
         detail: {type: string}
         code:
           type: string
-          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, timeout, keyspace_full]
+          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, restoring, timeout, keyspace_full]
         owner: {type: string, description: Who holds the lock; with locked}
         fencing_token: {type: integer, format: int64, description: Of the holder; with locked}
         expires_in_ms: {type: integer, format: int64, description: When it becomes free at the latest; with locked}

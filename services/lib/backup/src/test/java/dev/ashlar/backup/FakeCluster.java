@@ -45,6 +45,13 @@ public final class FakeCluster implements AutoCloseable {
     public volatile boolean everyOtherIsServed;
     public volatile int refusesPutsFrom = Integer.MAX_VALUE;
     public volatile int shards = 1;
+    public volatile int format = 3;
+
+    /** Whether a restore has closed the keys. */
+    public volatile boolean isClosed;
+
+    /** Those of {@link #writes} that came while the keys were closed. */
+    public final List<String> writesWhileClosed = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger puts = new AtomicInteger();
     private final AtomicInteger requests = new AtomicInteger();
@@ -74,9 +81,13 @@ public final class FakeCluster implements AutoCloseable {
     private void serve(HttpExchange exchange) throws IOException {
         byte[] sent = exchange.getRequestBody().readAllBytes();
         boolean served = everyOtherIsServed && requests.incrementAndGet() % 2 == 0;
+        int writesBefore = writes.size();
         Response response = !served && unavailable.getAndDecrement() > 0
                 ? problem(503, "no_leader", "electing")
                 : respond(exchange, sent);
+        if (isClosed && writes.size() > writesBefore) {
+            writesWhileClosed.add(writes.getLast());
+        }
         byte[] body = response.body.getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().set("Ashlar-Revision", "1");
         exchange.getResponseHeaders().set("Content-Type", "text/plain");
@@ -88,9 +99,21 @@ public final class FakeCluster implements AutoCloseable {
     private Response respond(HttpExchange exchange, byte[] sent) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String query = String.valueOf(exchange.getRequestURI().getQuery());
+        boolean passes = exchange.getRequestHeaders().containsKey("Ashlar-Restore") && !path.equals("/v1/kv");
+        if (isClosed && !passes && (path.startsWith("/v1/kv") || path.equals("/v1/batch"))) {
+            return problem(503, "restoring", "closed");
+        }
         return switch (path) {
+            case "/v1/restore" -> {
+                isClosed = exchange.getRequestMethod().equals("PUT");
+                yield new Response(200, "");
+            }
             case "/v1/kv" -> page(query);
-            case "/v1/cluster" -> new Response(200, JsonValue.line(Map.of("shards", Collections.nCopies(shards, 0))));
+            case "/v1/cluster" ->
+                new Response(
+                        200,
+                        JsonValue.line(Map.of(
+                                "shards", Collections.nCopies(shards, Map.of("data", Map.of("format", format))))));
             case "/v1/batch" -> batch(sent);
             case "/v1/revision" -> written("revision");
             default ->

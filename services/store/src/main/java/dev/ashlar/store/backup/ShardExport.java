@@ -194,6 +194,9 @@ public final class ShardExport {
 
     /** Fails before anything was written when only a part of a backup is there. */
     private static void checkThatNoneIsRestored(KvView view, KeyspaceList keyspaces) throws IOException {
+        if (view.isClosed()) {
+            throw partlyRestored();
+        }
         try {
             for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
                 if (!keyspace.getName().isEmpty()) {
@@ -201,9 +204,13 @@ public final class ShardExport {
                 }
             }
         } catch (EtcdException restoring) {
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
-                    "only a part of a backup is restored here: finish it with `ashlar restore --resume`, or keep that backup");
+            throw partlyRestored();
         }
+    }
+
+    static ApiException partlyRestored() {
+        return new ApiException(
+                ErrorCode.CONFLICT,
+                "only a part of a backup is restored here: finish it with `ashlar restore --resume`, or keep that backup");
     }
 }

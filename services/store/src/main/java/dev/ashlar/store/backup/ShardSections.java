@@ -152,7 +152,9 @@ public class ShardSections {
         RemoteSection section = await(opened, shard);
         if (section.status() != 200) {
             section.close();
-            throw LeaderWait.noLeader(shard, address + " answers " + section.status());
+            throw section.status() == ErrorCode.CONFLICT.status()
+                    ? ShardExport.partlyRestored()
+                    : LeaderWait.noLeader(shard, address + " responds with status " + section.status());
         }
         return section;
     }

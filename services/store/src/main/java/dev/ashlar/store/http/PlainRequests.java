@@ -271,7 +271,9 @@ class PlainRequests implements Shortcut.Taker {
         private void read() {
             Optional<Item> found;
             try {
-                found = replica.kv().get(key).filter(item -> item.expiresAtMs() == 0 && hasRoomFor(item));
+                found = replica.kv().keyTable().isClosed()
+                        ? Optional.empty()
+                        : replica.kv().get(key).filter(item -> item.expiresAtMs() == 0 && hasRoomFor(item));
             } catch (IOException unreadable) {
                 found = Optional.empty();
             }

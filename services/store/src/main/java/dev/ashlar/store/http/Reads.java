@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpHeaders;
@@ -22,6 +23,7 @@ import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Protocol;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -156,6 +158,9 @@ public class Reads {
         if (exchange.isAnswered()) {
             return true;
         }
+        if (isClosed(exchange, replica)) {
+            return false;
+        }
         try {
             Optional<Item> item = replica.kv().get(exchange.key());
             if (item.isEmpty() || item.get().expiresAtMs() == 0) {
@@ -198,8 +203,16 @@ public class Reads {
     }
 
     private void item(Exchange exchange, ReadOptions options, Replica replica) throws IOException {
-        Optional<Item> item = replica.kv().get(exchange.key());
-        answer(exchange, options, replica, item);
+        if (isClosed(exchange, replica)) {
+            exchange.fail(KeyTableStatus.closedError());
+        } else {
+            answer(exchange, options, replica, replica.kv().get(exchange.key()));
+        }
+    }
+
+    private static boolean isClosed(Exchange exchange, Replica replica) {
+        return replica.kv().keyTable().isClosed()
+                && !exchange.request().headers().contains(Headers.RESTORE);
     }
 
     private void answer(Exchange exchange, ReadOptions options, Replica replica, Optional<Item> found) {

@@ -94,8 +94,9 @@ final class IdempotencyWindow {
      * never becomes valid again.
      */
     static boolean keeps(KvEnvelope envelope, KvResult result) {
-        boolean tryAgain =
-                isRejected(result, ErrorCode.TOO_MANY_REQUESTS) || isRejected(result, ErrorCode.KEYSPACE_FULL);
+        boolean tryAgain = isRejected(result, ErrorCode.TOO_MANY_REQUESTS)
+                || isRejected(result, ErrorCode.KEYSPACE_FULL)
+                || isRejected(result, ErrorCode.RESTORING);
         boolean lockLost = envelope.format() >= 2 && isRejected(result, ErrorCode.FENCED);
         boolean harmless = envelope.command() instanceof KvCommand.Txn txn && txn.readsOnly();
         return !tryAgain && !lockLost && !harmless;

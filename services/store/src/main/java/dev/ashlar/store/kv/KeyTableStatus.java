@@ -3,6 +3,8 @@ package dev.ashlar.store.kv;
 import java.util.Optional;
 
 import dev.ashlar.common.cluster.ShardFormat;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
 
 /**
@@ -38,6 +40,19 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
         return finalized < FORMAT
                 ? new ShardFormat(finalized, "")
                 : new ShardFormat(FORMAT - 1, obstacle.isEmpty() ? "about to begin" : "waits: " + obstacle);
+    }
+
+    /** Whether a restore has closed the keys to clients. */
+    public boolean isClosed() {
+        return row.isPresent() && row.get().getClosed();
+    }
+
+    /** The error for a client while the keys are closed. */
+    public static ApiException closedError() {
+        return new ApiException(
+                ErrorCode.RESTORING,
+                "a backup is being restored, and the keys are unavailable until the restore ends. Nothing was changed;"
+                        + " retry later. If the restore was interrupted, finish it with `ashlar restore --resume`");
     }
 
     /** Whether all keys are in the table. */

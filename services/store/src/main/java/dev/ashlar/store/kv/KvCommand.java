@@ -195,6 +195,12 @@ public sealed interface KvCommand {
         }
     }
 
+    /**
+     * Closes the keys of a shard to clients for a restore, or opens them again. Needs data format
+     * {@value KeyTableStatus#FORMAT}.
+     */
+    record Closing(boolean isClosed) implements KvCommand {}
+
     /** Frees an expired lock, like {@link Expire}. */
     record ExpireLock(String name, long token) implements KvCommand {
         public ExpireLock {

@@ -27,11 +27,13 @@ final class KvCommandCodec {
     private static final int TYPE_RAISE = 9;
     private static final int TYPE_FIND_LOCKS = 10;
     private static final int TYPE_DELETE_KEYS = 11;
+    private static final int TYPE_CLOSING = 12;
 
     private static final int PRE_NONE = 0;
     private static final int PRE_ABSENT = 1;
     private static final int PRE_EXISTS = 2;
     private static final int PRE_REVISION = 3;
+    private static final int PRE_RESTORED = 4;
 
     private KvCommandCodec() {}
 
@@ -146,6 +148,10 @@ final class KvCommandCodec {
                 out.text(prefix);
                 out.varint(max);
             }
+            case KvCommand.Closing(boolean isClosed) -> {
+                out.one(TYPE_CLOSING);
+                out.one(isClosed ? 1 : 0);
+            }
             case KvCommand.Raise(long revision) -> {
                 out.one(TYPE_RAISE);
                 out.varint(revision);
@@ -204,6 +210,10 @@ final class KvCommandCodec {
                         ? Optional.empty()
                         : Optional.of(new KvCommand.FindLocks(prefix, (int) Math.min(max, Integer.MAX_VALUE)));
             }
+            case TYPE_CLOSING -> {
+                int closed = in.one();
+                yield in.bad() || closed > 1 ? Optional.empty() : Optional.of(new KvCommand.Closing(closed == 1));
+            }
             case TYPE_RAISE -> {
                 long revision = in.varint();
                 yield in.bad() ? Optional.empty() : Optional.of(new KvCommand.Raise(revision));
@@ -236,6 +246,7 @@ final class KvCommandCodec {
         switch (precondition) {
             case Precondition.None none -> out.one(PRE_NONE);
             case Precondition.Absent absent -> out.one(PRE_ABSENT);
+            case Precondition.Restored restored -> out.one(PRE_RESTORED);
             case Precondition.Exists exists -> out.one(PRE_EXISTS);
             case Precondition.AtRevision at -> {
                 out.one(PRE_REVISION);
@@ -248,6 +259,7 @@ final class KvCommandCodec {
         return switch (in.one()) {
             case PRE_NONE -> Optional.of(Precondition.NONE);
             case PRE_ABSENT -> Optional.of(Precondition.ABSENT);
+            case PRE_RESTORED -> Optional.of(Precondition.RESTORED);
             case PRE_EXISTS -> Optional.of(Precondition.EXISTS);
             case PRE_REVISION -> {
                 long revision = in.varint();
@@ -293,6 +305,7 @@ final class KvCommandCodec {
                         ByteWriter.textBytes(name) + ByteWriter.varintBytes(token);
                     case KvCommand.FindLocks(String prefix, int max) ->
                         ByteWriter.textBytes(prefix) + ByteWriter.varintBytes(max);
+                    case KvCommand.Closing _ -> 1;
                     case KvCommand.Raise(long revision) -> ByteWriter.varintBytes(revision);
                     case KvCommand.DeleteKeys(List<KvCommand.DeleteKeys.Key> keys) ->
                         ByteWriter.varintBytes(keys.size())

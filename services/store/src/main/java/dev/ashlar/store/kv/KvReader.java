@@ -9,7 +9,8 @@ import dev.ashlar.store.keyspace.KeyspaceReader;
 /**
  * Reader of the local replica of a shard in its current state. The caller has to know whether a read is linearizable
  * (lease, read barrier). Any thread may use it except a virtual one, whose carrier the native calls would pin. An
- * {@link IOException} means a fault of the disk, or that the replica is closed.
+ * {@link IOException} means a fault of the disk, or that the replica is closed. While a restore has closed the keys,
+ * reads of several keys throw an {@code ApiException}; the caller of {@link #get} checks {@link #keyTable} itself.
  */
 public interface KvReader extends KeyspaceReader {
     /**

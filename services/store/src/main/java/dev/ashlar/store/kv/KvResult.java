@@ -56,7 +56,7 @@ public sealed interface KvResult {
         }
     }
 
-    /** The shard has at least the wanted revision; later writes get higher ones. */
+    /** A step of a restore is done. Later writes get higher revisions than this one. */
     record Raised(long revision) implements KvResult {}
 
     /** Another owner holds the lock, for at most {@code leftMs} milliseconds of the shard's time. */

@@ -11,18 +11,13 @@ import java.util.function.LongConsumer;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.etcd.proto.JoinState;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
-import dev.ashlar.etcd.proto.Migration;
 import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.MvccKeyspace;
 import dev.ashlar.etcd.state.Retention;
-import dev.ashlar.etcd.state.Sequencer;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
@@ -43,8 +38,8 @@ import dev.ashlar.store.keyspace.RowCache;
  *   <li>A mutation takes the next revision, and a command that changes nothing takes none, so revisions have no gaps.
  * </ol>
  *
- * <p>Everything depends on the log alone (S3). {@link KeyCommands} applies commands to the keys of a
- * {@link KeyStore}, and {@link LockTable} to locks. A {@link Migration} in the log switches the store to data format 4.
+ * <p>Everything depends on the log alone (S3). {@link ShardKeys} has the keys in the data format of the shard, and
+ * {@link LockTable} the locks.
  * Readers see the changes when a turn, or several of them, have been written.
  */
 public final class KvStateMachine extends KeyspaceStateMachine implements KvReader {
@@ -81,12 +76,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     private ShardCounters counters = new ShardCounters();
     private boolean countersChanged;
 
-    /** Empty while the shard has an older data format. */
-    private Optional<KeyTableRow> keyTable = Optional.empty();
-
-    private Optional<MvccKeyspace> table = Optional.empty();
-    private KeyStore store;
-    private KeyCommands keys;
+    private ShardKeys keys;
 
     private volatile KeyTableStatus visibleKeyTable = KeyTableStatus.NONE;
     private volatile long visibleRevision;
@@ -130,76 +120,22 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         history.reset();
         expiries.reset();
         forgetRows();
-        keyTable = keyTable(rows());
-        openStore();
-    }
-
-    private static Optional<KeyTableRow> keyTable(Table rows) throws IOException {
-        Optional<byte[]> row = rows.get(Rows.KEY_TABLE);
-        return row.isEmpty() ? Optional.empty() : Optional.of(KeyTableRow.parseFrom(row.get()));
-    }
-
-    /** Opens the keyspaces and the keys by the rules of the shard's data format. */
-    private void openStore() throws IOException {
-        ChangeLog log = new ChangeLog(counters, batch(), history, expiries.keys());
-        Keyspaces keyspaces = keyTable.isEmpty() ? older.keyspaces(rows()) : Keyspaces.load(rows());
-        if (keyTable.isEmpty()) {
-            table = Optional.empty();
-            store = older.store(rows(), keyspaces, log);
-        } else {
-            TableStore complete = new TableStore(keyspaces, keyTable.get(), log);
-            store = keyTable.get().getMigrating() ? older.migrating(rows(), keyTable.get(), complete, log) : complete;
-            table = Optional.of(complete.table());
-            complete.table()
-                    .holdKeysOf(
-                            (Sequencer) store, windows.versionsOf(keyTable.get().getKeyspace()));
-        }
-        keys = new KeyCommands(store, log);
-        use(keyspaces);
+        keys = new ShardKeys(
+                rows(), older, windows, new ChangeLog(counters, batch(), history, expiries.keys()), this::use);
     }
 
     @Override
     protected Applied apply(KeyspaceCommand command, long nowMs) throws IOException {
         if (!command.hasMigration()) {
-            return store.apply(command);
+            return keys.store().apply(command);
         }
-        if (keyTable.isEmpty()) {
-            createKeyTable(command.getMigration());
-        }
-        if (store instanceof OlderFormats.Migrating migrating) {
-            setKeyTable(migrating.step());
-            if (!keyTable.orElseThrow().getMigrating()) {
-                table.orElseThrow().join(JoinState.JOINED);
-                openStore();
-            }
+        boolean hadKeyTable = keys.status().exists();
+        KeyTableRow progress = keys.migrate(command.getMigration());
+        if (!hadKeyTable) {
+            raiseFormat(KEY_TABLE_VERSION);
         }
         keyspaceChanged(Keyspaces.DEFAULT);
-        return new Applied(keyTable.orElse(KeyTableRow.getDefaultInstance()), 0);
-    }
-
-    /** A restore that is in progress ends by the rules that it began with. */
-    private void createKeyTable(Migration migration) throws IOException {
-        int number = migration.getShared() ? Keyspaces.DEFAULT : Keyspaces.UNLISTED;
-        KeyspaceCounters before = Keyspace.counters(rows(), number);
-        if (before.getRestoring()) {
-            throw EtcdError.RESTORING.exception();
-        }
-        raiseFormat(KEY_TABLE_VERSION);
-        setKeyTable(KeyTableRow.newBuilder()
-                .setKeyspace(number)
-                .setFirstSequence(Math.max(1, counters.revision))
-                .setMigrating(true)
-                .setKeysTotal(migration.getKeys())
-                .build());
-        openStore();
-        if (before.getJoin() != JoinState.JOINED) {
-            table.orElseThrow().join(JoinState.JOINING);
-        }
-    }
-
-    private void setKeyTable(KeyTableRow row) {
-        keyTable = Optional.of(row);
-        rows().put(Rows.KEY_TABLE, row.toByteArray());
+        return new Applied(progress, 0);
     }
 
     @Override
@@ -248,7 +184,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     private KvResult apply(KvEnvelope envelope) throws IOException {
         KvResult result = answer(envelope);
-        store.endCommand();
+        keys.store().endCommand();
         keyspaceChanged(Keyspaces.DEFAULT);
         return result;
     }
@@ -282,17 +218,21 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
             return closed.get();
         }
         return switch (envelope.command()) {
-            case KvCommand.Put put -> keys.put(put);
-            case KvCommand.Delete delete -> keys.delete(delete);
-            case KvCommand.Expire expire -> keys.expire(expire);
+            case KvCommand.Put put -> keys.commands().put(put);
+            case KvCommand.Delete delete -> keys.commands().delete(delete);
+            case KvCommand.Expire expire -> keys.commands().expire(expire);
             case KvCommand.Txn txn ->
                 transactions.run(
-                        txn, store.keys(), keys, !envelope.idempotencyKey().isEmpty() && !txn.readsOnly());
-            case KvCommand.DeleteRange range -> keys.deleteRange(range);
-            case KvCommand.DeleteKeys deletion -> keys.deleteKeys(deletion);
+                        txn,
+                        keys.store().keys(),
+                        keys.commands(),
+                        !envelope.idempotencyKey().isEmpty() && !txn.readsOnly());
+            case KvCommand.DeleteRange range -> keys.commands().deleteRange(range);
+            case KvCommand.DeleteKeys deletion -> keys.commands().deleteKeys(deletion);
             case KvCommand.Lock lock -> locks.lock(lock, counters);
             case KvCommand.Unlock unlock -> locks.unlock(unlock, counters);
             case KvCommand.ExpireLock expire -> locks.expire(expire, counters);
+            case KvCommand.Closing closing -> keys.setClosed(closing.isClosed());
             case KvCommand.Raise raise -> raise(raise.revision());
             case KvCommand.FindLocks question -> new KvResult.HeldLocks(List.of(), false);
         };
@@ -322,8 +262,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     @Override
     protected void afterWrite() {
-        visibleKeyTable = new KeyTableStatus(
-                keyTable, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE));
+        visibleKeyTable = keys.status();
         history.written();
         expiries.written();
         keyspacesWritten();
@@ -380,7 +319,8 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
                             ? new TableSource(newestRows(), status.row().orElseThrow())
                             : older.keys(newestRows()),
                     key);
-            if (found.isPresent() || status.isComplete()) {
+            // A key whose lease is gone may be in the middle of a revocation.
+            if (found.map(item -> item.expiresAtMs() != TableSource.ENDED_MS).orElse(status.isComplete())) {
                 return found;
             }
         } catch (TableSource.MissingValueException replaced) {
@@ -399,12 +339,28 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     /** The keys of a view, in the data format that it has. */
     KeySource keysOf(StateView view) throws IOException {
         Table rows = rowsOf(view);
-        Optional<KeyTableRow> row = keyTable(rows);
+        Optional<KeyTableRow> row = ShardKeys.keyTable(rows);
         if (row.isEmpty()) {
             return older.keys(rows);
         }
         KeySource moved = new TableSource(rows, row.get());
-        return row.get().getMigrating() ? older.keys(rows, row.get(), moved) : moved;
+        KeySource all = row.get().getMigrating() ? older.keys(rows, row.get(), moved) : moved;
+        KeyspaceCounters table = Keyspace.counters(rows, row.get().getKeyspace());
+        return table.hasRevocation()
+                ? new WithoutLease(all, table.getRevocation().getLease())
+                : all;
+    }
+
+    /** The keys of a view for a client. Throws an {@link ApiException} while a restore has closed them. */
+    private KeySource openKeysOf(StateView view) throws IOException {
+        if (isClosed(view)) {
+            throw KeyTableStatus.closedError();
+        }
+        return keysOf(view);
+    }
+
+    boolean isClosed(StateView view) throws IOException {
+        return ShardKeys.keyTable(rowsOf(view)).filter(KeyTableRow::getClosed).isPresent();
     }
 
     @Override
@@ -442,7 +398,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     @Override
     public ScanPage scan(ScanRequest request, int bytesMax) throws IOException {
         try (StateView view = openView()) {
-            return new KvScan(request, bytesMax, this::checkNotClosing).run(keysOf(view));
+            return new KvScan(request, bytesMax, this::checkNotClosing).run(openKeysOf(view));
         }
     }
 
@@ -451,7 +407,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         // The revision is read before the search, so that keys which are written during the search stay.
         long boundary = range.boundary() == 0 ? visibleRevision : range.boundary();
         try (StateView view = openView()) {
-            RangeMatches found = RangeMatches.find(keysOf(view), range);
+            RangeMatches found = RangeMatches.find(openKeysOf(view), range);
             return new RangeKeys(found.matches(), boundary, found.lastKey());
         }
     }
@@ -459,7 +415,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     @Override
     public KvResult read(KvCommand.Txn txn) throws IOException {
         try (StateView view = openView()) {
-            return new TxnRun().run(txn, keysOf(view), new TxnRun.NoWrites(countersOf(view).revision), false);
+            return new TxnRun().run(txn, openKeysOf(view), new TxnRun.NoWrites(countersOf(view).revision), false);
         }
     }
 
@@ -526,7 +482,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     }
 
     StateChecksum checksumOf(StateView view, LongConsumer pace, KeyCounts counts) throws IOException {
-        keyTable(rowsOf(view)).ifPresent(row -> counts.keyTable(row.getKeyspace()));
+        ShardKeys.keyTable(rowsOf(view)).ifPresent(row -> counts.keyTable(row.getKeyspace()));
         return checksum(view, pace, counts::add);
     }
 

@@ -75,7 +75,7 @@ public final class KvView implements AutoCloseable {
             }
             for (StoredKey key : part) {
                 String name = Keys.nameOf(key.name());
-                if (!name.isEmpty() && keys.endMs(key) != TableSource.ENDED_MS) {
+                if (!name.isEmpty()) {
                     items.add(key.item(name, key.meta().expiresAtMs()));
                 }
             }
@@ -112,6 +112,11 @@ public final class KvView implements AutoCloseable {
             source = Optional.of(shard.keysOf(view));
         }
         return source.get();
+    }
+
+    /** Whether a restore has closed the keys to clients. */
+    public boolean isClosed() throws IOException {
+        return shard.isClosed(view);
     }
 
     /** The keyspaces of the shard. */

@@ -10,6 +10,9 @@ public sealed interface Precondition {
     /** The key must not exist: {@code If-None-Match: *}. */
     record Absent() implements Precondition {}
 
+    /** As {@link Absent}, for a put of a restore: it passes while the keys are closed to clients. Needs data format 4. */
+    record Restored() implements Precondition {}
+
     /** The key must exist: {@code If-Match: *}. */
     record Exists() implements Precondition {}
 
@@ -24,13 +27,14 @@ public sealed interface Precondition {
 
     Precondition NONE = new None();
     Precondition ABSENT = new Absent();
+    Precondition RESTORED = new Restored();
     Precondition EXISTS = new Exists();
 
     /** Whether a precondition holds for a key at {@code currentRevision}, which is 0 when there is no such key. */
     static boolean holds(Precondition precondition, long currentRevision) {
         return switch (precondition) {
             case None none -> true;
-            case Absent absent -> currentRevision == 0;
+            case Absent _, Restored _ -> currentRevision == 0;
             case Exists exists -> currentRevision != 0;
             case AtRevision at -> currentRevision == at.revision();
         };

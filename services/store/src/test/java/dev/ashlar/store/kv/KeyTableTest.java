@@ -175,6 +175,9 @@ class KeyTableTest {
                         .setLeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().setID(8))))
                 .isEmpty();
         assertThat(kv.shard.itemsChecksum().items()).as("keys in a backup").isZero();
+        assertThat(kv.shard.get("k9999")).as("a key that is not deleted yet").isEmpty();
+        assertThat(kv.shard.scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20))
+                .isEqualTo(new ScanPage(List.of(), false, false));
 
         while (MvccKeyspace.isUnfinished(step)) {
             step = clean();

@@ -81,6 +81,7 @@ final class Advice {
                     KEY_TOO_LONG,
                     UNSUPPORTED_MEDIA_TYPE,
                     KEYSPACE_FULL,
+                    RESTORING,
                     TIMEOUT -> "";
         };
     }

@@ -52,6 +52,7 @@ public enum ExitCode {
                     INTERNAL,
                     DISK_FULL,
                     KEYSPACE_FULL,
+                    RESTORING,
                     STALE -> REFUSED;
         };
     }

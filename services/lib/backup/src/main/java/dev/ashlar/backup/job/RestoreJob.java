@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
+import dev.ashlar.backup.restore.KeyGate;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Restore;
 import dev.ashlar.backup.s3.Bucket;
@@ -104,7 +105,9 @@ final class RestoreJob {
         restore.skip(Contents.RESTORE_MARK);
         awaitAcceptance(restore);
         restore.begin();
-        writeMark(BEGUN + chosen.file().getFileName());
+        if (!resumes) {
+            writeMark(BEGUN + chosen.file().getFileName());
+        }
         Restore.Result result = restore.write(Progress.inLog(System.out, "restore"));
         String done = "done " + chosen.file().getFileName() + ", " + (result.created() + result.present()) + " keys";
         writeMark(done);
@@ -194,7 +197,7 @@ final class RestoreJob {
     }
 
     private String readMark() throws InterruptedException {
-        Answer mark = stores.send(Call.get(Paths.key(Contents.RESTORE_MARK)));
+        Answer mark = stores.send(KeyGate.read(Paths.key(Contents.RESTORE_MARK)));
         if (!mark.ok() && mark.status() != 404) {
             throw Problem.of(mark);
         }

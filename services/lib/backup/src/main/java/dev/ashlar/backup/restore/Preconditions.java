@@ -23,12 +23,28 @@ final class Preconditions {
     private Preconditions() {}
 
     static void requireNoKeys(ApiClient stores) throws InterruptedException {
+        if (areKeysClosed(stores)) {
+            throw new RefusedException("another restore is running, or was interrupted; nothing was changed. Finish an"
+                    + " interrupted one with `ashlar restore --resume`.");
+        }
         Optional<String> key = lastingKey(stores);
         if (key.isPresent()) {
             throw new RefusedException("the cluster holds keys (" + key.get()
                     + ", for example); nothing was changed. Restore into an empty cluster, or write the keys"
                     + " that are missing with `ashlar restore --resume`.");
         }
+    }
+
+    /** Whether a restore has closed the keys of {@code /v1/kv}, and has not opened them again. */
+    static boolean areKeysClosed(ApiClient stores) throws InterruptedException {
+        return KeyGate.isClosed(stores.send(Call.get("/v1/kv?keys_only=true&limit=1")));
+    }
+
+    /** Whether the keys of {@code /v1/kv} are those of the keyspace {@code default}, in data format 4 or later. */
+    static boolean hasOneKeyTable(ApiClient stores) throws InterruptedException {
+        JsonValue shards = JsonValue.of(stores.ask(Call.get("/v1/cluster"))).path("shards");
+        return shards.size() == 1
+                && shards.iterator().next().path("data").path("format").asInt() >= 4;
     }
 
     /** A key of {@code /v1/kv} that does not expire. Others may be registrations of clients that came early. */

@@ -29,8 +29,8 @@ import dev.ashlar.common.backup.BackupItem;
  * <ol>
  *   <li>{@link #check} that the cluster is empty, and accepts the keyspaces and the shards of the backup.
  *   <li>{@link #begin}: close the keyspaces to clients, and raise the revisions above those of the backup.
- *   <li>{@link #write} the keys of {@code /v1/kv}, then those of the keyspaces. At the end start all leases and open
- *       the keyspaces.
+ *   <li>{@link #write}: close {@code /v1/kv} to clients, and write its keys, then those of the keyspaces. At the end start all
+ *       leases, and open the keyspaces and {@code /v1/kv}.
  * </ol>
  *
  * <p>Nothing is overwritten, so an interrupted restore can be resumed. A failed request is an {@code AshlarException}.
@@ -90,7 +90,8 @@ public final class Restore {
             Preconditions.requireNoKeys(stores);
         }
         boolean separates = Preconditions.requireFittingShards(stores, file, backup, options.separatesApis());
-        boolean isRunning = options.resumes() && isOfWholeCluster() && isRunning();
+        boolean isRunning =
+                options.resumes() && isOfWholeCluster() && !Preconditions.areKeysClosed(stores) && isRunning();
         for (var entry : writers().entrySet()) {
             String name = entry.getKey();
             switch (entry.getValue().check(isOfWholeCluster() || options.resumes())) {
@@ -104,6 +105,9 @@ public final class Restore {
                 }
                 case Check.InUse(String why) -> leaveAlone(name, why, separates);
             }
+        }
+        if (backup.keyspaces().isEmpty() && Preconditions.hasOneKeyTable(stores)) {
+            includeDefault();
         }
         if (backup.sharesKeys() && (separates || !keyspaces.containsKey(Contents.DEFAULT))) {
             int leased = skipLeasedKeys();
@@ -121,6 +125,18 @@ public final class Restore {
         return Optional.empty();
     }
 
+    /**
+     * Clients of etcd's API would see the keys of {@code /v1/kv} arrive, so {@code default} is closed even for a backup without
+     * keyspaces. A resumed restore has only to open it again.
+     */
+    private void includeDefault() throws InterruptedException {
+        KeyspaceWriter writer = writer(Contents.DEFAULT, Optional.empty());
+        if (writer.check(true) instanceof Check.Accepted
+                && (!options.resumes() || writer.check(false) instanceof Check.InUse)) {
+            keyspaces.put(Contents.DEFAULT, writer);
+        }
+    }
+
     /** The first writes. After them clients of etcd's API are refused until {@link #write} ends. */
     public void begin() throws InterruptedException {
         for (KeyspaceWriter keyspace : keyspaces.values()) {
@@ -131,8 +147,11 @@ public final class Restore {
         }
     }
 
-    /** Writes all keys, and opens the keyspaces to clients. */
+    /** Writes all keys, and opens them to clients. A resumed restore closes nothing: the cluster may be in use. */
     public Result write(Progress progress) throws IOException, InterruptedException {
+        if (isOfWholeCluster() && !options.resumes() && !KeyGate.close(stores)) {
+            notes.accept("the cluster does not have data format 4, so clients of /v1/kv see the keys as they arrive");
+        }
         try (KeyWriter keys = new KeyWriter(stores, options.timeout(), progress)) {
             // A row of default adds etcd's revisions and lease to a shared key, so the keys of /v1/kv come first.
             Contents.read(file, (item, keyspace) -> {
@@ -143,6 +162,9 @@ public final class Restore {
             keys.finish();
             keys.conflicts().ifPresent(conflicts::addFirst);
             writeKeyspaces(progress);
+            if (isOfWholeCluster()) {
+                KeyGate.open(stores);
+            }
             progress.done();
             long etcdKeys = backup.keyspaces().stream()
                     .filter(keyspace -> keyspaces.containsKey(keyspace.name()))

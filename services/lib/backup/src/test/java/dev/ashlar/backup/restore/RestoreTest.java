@@ -220,6 +220,35 @@ class RestoreTest {
         assertThat(cluster.keys).isEqualTo(Map.of("config", "1", "members/1", "new", "members/2", "up"));
     }
 
+    @Test
+    void keysStayClosedFromTheFirstWriteUntilAnInterruptedRestoreIsResumed() throws Exception {
+        byte[] backup = backup(item("a", "1"), item("b", "2"));
+        cluster.format = 4;
+        cluster.refusesPutsFrom = 2;
+        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("b was not restored");
+        assertThat(cluster.isClosed).isTrue();
+        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("--resume");
+
+        cluster.refusesPutsFrom = Integer.MAX_VALUE;
+        cluster.keyspacesBegun.add("default");
+        assertThat(restore(backup, RESUME)).isEqualTo(new Restore.Result(1, 1, 0, List.of()));
+
+        assertThat(cluster.isClosed).isFalse();
+        assertThat(cluster.writes).as("etcd's API has the same keys").startsWith("default: begin");
+        assertThat(cluster.writesWhileClosed).containsExactly("batch", "default: begin", "batch", "default: revision");
+    }
+
+    @Test
+    void missingKeysGoBackWithoutClosingARunningCluster() throws Exception {
+        cluster.format = 4;
+        cluster.keys.put("a", "1");
+
+        restore(backup(item("a", "1"), item("b", "2")), RESUME);
+
+        assertThat(cluster.writes).containsExactly("batch");
+        assertThat(cluster.writesWhileClosed).isEmpty();
+    }
+
     private Restore.Result restore(byte[] backup, Restore.Options options) throws IOException, InterruptedException {
         Path file = Files.write(directory.resolve("a.backup"), backup);
         try (ApiClient stores = ApiClient.patient(

@@ -25,6 +25,7 @@ public enum ErrorCode {
     DRAINING(503, "The store is about to stop"),
     DISK_FULL(503, "The disk is full"),
     STALE(503, "The replica is more stale than permitted"),
+    RESTORING(503, "A backup is being restored"),
     TIMEOUT(504, "The outcome of the write is unknown"),
     KEYSPACE_FULL(507, "The keyspace has reached its quota");
 

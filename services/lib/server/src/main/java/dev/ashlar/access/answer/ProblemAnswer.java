@@ -48,7 +48,7 @@ public final class ProblemAnswer {
     public static long retryAfterS(ApiException problem) {
         boolean always =
                 switch (problem.code()) {
-                    case NO_LEADER, DRAINING, DISK_FULL, STALE, TOO_MANY_REQUESTS -> true;
+                    case NO_LEADER, DRAINING, DISK_FULL, STALE, RESTORING, TOO_MANY_REQUESTS -> true;
                     default -> problem.retryAfterMs() >= 0;
                 };
         return always ? Math.max(1, (problem.retryAfterMs() + 999) / 1000) : -1;

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import jakarta.inject.Singleton;
 
+import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.kv.KvCallback;
@@ -118,6 +119,8 @@ public class LeaderLookups {
             threads.execute(() -> {
                 try {
                     work.run();
+                } catch (ApiException closed) {
+                    told.applied(new KvResult.Rejected(closed.code(), closed.getMessage()));
                 } catch (IOException unreadable) {
                     told.applied(new KvResult.Rejected(
                             ErrorCode.NO_LEADER,

@@ -21,7 +21,8 @@ final class BatchItem {
 
     private BatchItem() {}
 
-    static CommandCall parse(JsonFields item, Optional<FencingToken> fence) {
+    /** @param absent the precondition of an item whose key must not exist */
+    static CommandCall parse(JsonFields item, Optional<FencingToken> fence, Precondition absent) {
         String key = item.text("key");
         KvCommand command =
                 switch (item.text("op")) {
@@ -30,23 +31,23 @@ final class BatchItem {
                                 key,
                                 item.bytes("value", "text"),
                                 item.textOrNothing("content_type").orElse(ContentTypes.DEFAULT),
-                                precondition(item),
+                                precondition(item, absent),
                                 item.ttlMs());
                     case "delete" -> {
                         if (item.has("value") || item.has("text") || item.has("ttl") || item.has("content_type")) {
                             throw item.refusal("a delete has a key and perhaps a revision, nothing else");
                         }
-                        yield new KvCommand.Delete(key, precondition(item));
+                        yield new KvCommand.Delete(key, precondition(item, Precondition.ABSENT));
                     }
                     default -> throw item.refusal("'op' must be put or delete");
                 };
         return new CommandCall(command, item.textOrNothing("idempotency_key"), fence);
     }
 
-    private static Precondition precondition(JsonFields item) {
+    private static Precondition precondition(JsonFields item, Precondition ifAbsent) {
         boolean absent = item.isTrue("absent");
         if (!item.has("revision")) {
-            return absent ? Precondition.ABSENT : Precondition.NONE;
+            return absent ? ifAbsent : Precondition.NONE;
         }
         if (absent) {
             throw item.refusal("'revision' and 'absent' exclude each other");

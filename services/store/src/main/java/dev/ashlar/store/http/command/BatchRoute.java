@@ -32,7 +32,10 @@ import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.FencingToken;
+import dev.ashlar.store.kv.KeyTableStatus;
+import dev.ashlar.store.kv.Precondition;
 import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /v1/batch}.
@@ -53,6 +56,7 @@ public class BatchRoute {
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
     private final ClusterMap map;
+    private final Replicas replicas;
     private final Commands commands;
     private final Bodies bodies;
     private final RouteSupport calls;
@@ -60,8 +64,15 @@ public class BatchRoute {
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
 
     @Inject
-    BatchRoute(ClusterMap map, Commands commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
+    BatchRoute(
+            ClusterMap map,
+            Replicas replicas,
+            Commands commands,
+            Bodies bodies,
+            RouteSupport calls,
+            AccessRoute access) {
         this.map = map;
+        this.replicas = replicas;
         this.commands = commands;
         this.bodies = bodies;
         this.calls = calls;
@@ -101,10 +112,12 @@ public class BatchRoute {
         if (!document.has("items")) {
             throw document.refusal("it has no 'items'");
         }
+        boolean restores = request.headers().contains(Headers.RESTORE) && replicas.format() >= KeyTableStatus.FORMAT;
+        Precondition absent = restores ? Precondition.RESTORED : Precondition.ABSENT;
         List<CommandCall> items = new ArrayList<>();
         for (JsonFields item : document.objects("items", Limits.BATCH_ITEMS_MAX, BatchItem.FIELDS)) {
             try {
-                items.add(BatchItem.parse(item, fence));
+                items.add(BatchItem.parse(item, fence, absent));
             } catch (ApiException refused) {
                 throw new ApiException(
                         refused.code(),
@@ -238,7 +251,8 @@ public class BatchRoute {
             }
             begun = true;
             try {
-                CommandCall call = BatchItem.parse(JsonFields.parse(line, "the line", BatchItem.FIELDS), fence);
+                CommandCall call = BatchItem.parse(
+                        JsonFields.parse(line, "the line", BatchItem.FIELDS), fence, Precondition.ABSENT);
                 offer(request, pipe, call, lines.number(), shards);
             } catch (ApiException refused) {
                 pipe.refused(new BatchPipe.Origin(lines.number(), JsonFields.keyIn(line)), refused);

@@ -61,6 +61,8 @@ public class ScanThreads {
                         "this replica of shard " + replica.shard() + " cannot be read; another one will answer soon: "
                                 + unreadable.getMessage(),
                         1_000);
+            } catch (ApiException closed) {
+                throw closed;
             } catch (RuntimeException bug) {
                 throw new ApiException(
                         ErrorCode.INTERNAL, "shard " + replica.shard() + " cannot be read: " + bug.getMessage());

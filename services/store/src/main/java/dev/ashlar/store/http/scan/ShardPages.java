@@ -24,6 +24,7 @@ import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.KvFrames;
 import dev.ashlar.store.kv.ScanPage;
 import dev.ashlar.store.kv.ScanRequest;
@@ -40,6 +41,8 @@ import dev.ashlar.store.replica.Replicas;
 public class ShardPages {
     /** The type of a page as bytes ({@link KvFrames#page}). Earlier versions answer JSON whatever is asked for. */
     static final String FRAMES = "application/vnd.ashlar.page";
+
+    private static final String RESTORING = "\"code\":\"" + ErrorCode.RESTORING.code() + "\"";
 
     private final Vertx vertx;
     private final ClusterMap map;
@@ -195,6 +198,9 @@ public class ShardPages {
         }
         if (answer.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
             throw MemoryWait.refusal();
+        }
+        if (answer.status() != 200 && answer.body().toString().contains(RESTORING)) {
+            throw KeyTableStatus.closedError();
         }
         if (answer.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");

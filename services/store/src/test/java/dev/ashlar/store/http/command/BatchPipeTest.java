@@ -91,6 +91,7 @@ class BatchPipeTest {
         String item = "{\"op\":\"delete\",\"key\":\"a\",\"idempotency_key\":\"" + idempotencyKey + "\"}";
         return BatchItem.parse(
                 JsonFields.parse(item.getBytes(java.nio.charset.StandardCharsets.UTF_8), "the line", BatchItem.FIELDS),
-                Optional.empty());
+                Optional.empty(),
+                Precondition.ABSENT);
     }
 }

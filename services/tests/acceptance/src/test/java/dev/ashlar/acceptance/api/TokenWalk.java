@@ -44,6 +44,8 @@ final class TokenWalk {
             "GET    /v1/backup                          401 403 403 403 +",
             "HEAD   /v1/backup                          401 403 403 403 +",
             "POST   /v1/revision?above=0                401 403 403 403 +",
+            "PUT    /v1/restore?no=1                    401 403 403 403 +",
+            "DELETE /v1/restore?no=1                    401 403 403 403 +",
             "GET    /v1/keyspaces                       401 +   +   +   +",
             "PUT    /v1/keyspaces/team?no=1             401 403 403 403 +",
             "DELETE /v1/keyspaces/team?no=1             401 403 403 403 +",

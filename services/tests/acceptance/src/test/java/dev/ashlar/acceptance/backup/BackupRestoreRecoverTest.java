@@ -69,6 +69,7 @@ class BackupRestoreRecoverTest {
             assertContains(file, before);
             passedOnByTheCoordinator(source);
             refusedOverData(source, file);
+            closedKeysAreRefusedAtEveryStore(source, file);
             refusedWhileItRuns(source, recovered);
 
             source.awaitReplicasAgree();
@@ -165,6 +166,37 @@ class BackupRestoreRecoverTest {
         assertThat(over.output()).contains("the cluster holds keys");
     }
 
+    private void closedKeysAreRefusedAtEveryStore(LocalCluster cluster, Path file) {
+        ServerProcess first = cluster.stores().getFirst();
+        cluster.await("closed keys", () -> call(first, "PUT /v1/restore", "").statusCode() == 200);
+
+        for (ServerProcess store : cluster.stores()) {
+            Map.of(
+                            "GET /v1/kv/load/1", "",
+                            "GET /v1/kv/missing", "",
+                            "PUT /v1/kv/missing", "x",
+                            "GET /v1/kv?prefix=load/", "",
+                            "DELETE /v1/kv?prefix=load/", "",
+                            "POST /v1/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"load/1\"}]}")
+                    .forEach((request, body) -> {
+                        HttpResponse<String> response = call(store, request, body);
+                        assertThat(response.body()).as(request).contains("\"code\":\"restoring\"");
+                        assertThat(response.statusCode()).as(request).isEqualTo(503);
+                        assertThat(response.headers().firstValue("Retry-After"))
+                                .as(request)
+                                .isPresent();
+                    });
+        }
+        AshlarCli.Ran backup = AshlarCli.run(urls(cluster), "backup", directory.resolve("half.backup"));
+        assertThat(backup.exit()).as(backup.output()).isNotZero();
+        assertThat(backup.output()).contains("--resume");
+
+        AshlarCli.Ran resumed = AshlarCli.run(urls(cluster), "restore", "--resume", file);
+
+        assertThat(resumed.exit()).as(resumed.output()).isZero();
+        assertThat(call(first, "GET /v1/kv/load/1", "").body()).isEqualTo("number 1");
+    }
+
     private void refusedWhileItRuns(LocalCluster cluster, Path output) {
         Path disk = cluster.data(cluster.stores().getFirst());
         AshlarCli.Ran refused = AshlarCli.run(urls(cluster), "recover", "--from", disk, output);
@@ -186,13 +218,18 @@ class BackupRestoreRecoverTest {
     }
 
     private int post(ServerProcess process, String path) {
+        return call(process, "POST " + path, "").statusCode();
+    }
+
+    /** @param request method and path */
+    private HttpResponse<String> call(ServerProcess process, String request, String body) {
+        String[] parts = request.split(" ", 2);
         try {
             return http.send(
-                            HttpRequest.newBuilder(URI.create(process.ports().url() + path))
-                                    .POST(BodyPublishers.noBody())
-                                    .build(),
-                            BodyHandlers.discarding())
-                    .statusCode();
+                    HttpRequest.newBuilder(URI.create(process.ports().url() + parts[1]))
+                            .method(parts[0], BodyPublishers.ofString(body))
+                            .build(),
+                    BodyHandlers.ofString());
         } catch (IOException e) {
             throw new AssertionError(e);
         } catch (InterruptedException e) {

@@ -1,0 +1,48 @@
+package dev.ashlar.backup.restore;
+
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Problem;
+
+/**
+ * Closes the keys of {@code /v1/kv} to clients while a restore writes them. They stay closed until {@link #open}, also when the
+ * restore is interrupted. A cluster before data format 4 cannot close its keys.
+ */
+public final class KeyGate {
+    /** Header of the reads of single keys and the create-only batches that pass while the keys are closed. */
+    static final String HEADER = "Ashlar-Restore";
+
+    private KeyGate() {}
+
+    /** Returns false if the cluster cannot close its keys. */
+    public static boolean close(ApiClient stores) throws InterruptedException {
+        return send(stores, "PUT");
+    }
+
+    public static void open(ApiClient stores) throws InterruptedException {
+        var unused = send(stores, "DELETE");
+    }
+
+    /** The read of a key that passes while the keys are closed. */
+    public static Call read(String path) {
+        return new Call("GET", path, Map.of(HEADER, "true"), Optional.empty());
+    }
+
+    /** Whether a request was refused because the keys are closed. */
+    static boolean isClosed(Answer response) {
+        return response.status() == 503 && Problem.of(response).code().equals("restoring");
+    }
+
+    /** Release 0.1.0 does not know the route, and a cluster that is not finalized refuses it. */
+    private static boolean send(ApiClient stores, String method) throws InterruptedException {
+        Answer response = stores.send(new Call(method, "/v1/restore", Map.of(), Optional.empty()));
+        if (!response.ok() && response.status() != 404 && response.status() != 409) {
+            throw Problem.of(response);
+        }
+        return response.ok();
+    }
+}

@@ -1,0 +1,99 @@
+package dev.ashlar.store.http.command;
+
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.access.audit.Actor;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.kv.KeyTableStatus;
+import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.replica.Replicas;
+
+/**
+ * The steps of a restore that concern every shard, since a key may belong to another shard than before. All are safe to repeat.
+ *
+ * <ul>
+ *   <li>{@code POST /v1/revision?above=} makes a new cluster begin above the revisions of the backup.
+ *   <li>{@code PUT /v1/restore} closes the keys to clients, and {@code DELETE /v1/restore} opens them.
+ * </ul>
+ */
+@Singleton
+public class RestoreStepsRoute {
+    private final ClusterMap map;
+    private final Replicas replicas;
+    private final Commands commands;
+    private final RouteSupport calls;
+    private final AuditLog audit;
+
+    @Inject
+    RestoreStepsRoute(ClusterMap map, Replicas replicas, Commands commands, RouteSupport calls, AuditLog audit) {
+        this.map = map;
+        this.replicas = replicas;
+        this.commands = commands;
+        this.calls = calls;
+        this.audit = audit;
+    }
+
+    void register(@Observes Router router) {
+        calls.post(router, "/v1/revision", this::raise);
+        calls.on(router, "/v1/restore", "PUT, DELETE", (request, name) -> close(request));
+    }
+
+    private void raise(HttpServerRequest request) {
+        QueryString query = QueryString.parse(request.query(), Set.of("above"));
+        KvCommand.Raise raise = new KvCommand.Raise(query.number("above", 0, Limits.RAISED_REVISION_MAX, -1));
+        requireFormat(KvCommand.Raise.FORMAT, "revisions can be raised");
+        Actor actor = audit.actor(request);
+        submitToAll(request, raise, () -> {
+            audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
+            calls.json(request, 200, "{\"above\":" + raise.revision() + "}\n");
+        });
+    }
+
+    private void close(HttpServerRequest request) {
+        var unused = QueryString.parse(request.query(), Set.of());
+        boolean isClosed = request.method().equals(HttpMethod.PUT);
+        requireFormat(KeyTableStatus.FORMAT, "keys can be closed and opened");
+        Actor actor = audit.actor(request);
+        submitToAll(request, new KvCommand.Closing(isClosed), () -> {
+            audit.event(
+                    isClosed ? "keys_closed" : "keys_opened",
+                    actor,
+                    (isClosed ? "close" : "open") + " the keys of /v1/kv to clients");
+            calls.json(request, 200, "{\"closed\":" + isClosed + "}\n");
+        });
+    }
+
+    private void requireFormat(int format, String what) {
+        if (replicas.format() < format) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    what + " when the cluster is finalized: `ashlar finalize`. Nothing was changed");
+        }
+    }
+
+    private void submitToAll(HttpServerRequest request, KvCommand command, Runnable applied) {
+        commands.submitToAll(
+                calls.shards(map),
+                CommandCall.of(command),
+                outcomes -> calls.guarded(request, () -> {
+                    outcomes.forEach(outcome -> {
+                        var unused = Outcome.result(outcome);
+                    });
+                    applied.run();
+                }));
+    }
+}

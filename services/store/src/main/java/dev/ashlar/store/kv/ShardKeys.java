@@ -1,0 +1,162 @@
+package dev.ashlar.store.kv;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.JoinState;
+import dev.ashlar.etcd.proto.KeyTableRow;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
+import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.MvccKeyspace;
+import dev.ashlar.etcd.state.Sequencer;
+import dev.ashlar.etcd.state.Table;
+
+/**
+ * The keys of a shard in its current data format: the {@link KeyStore} that writes them, and the row of the key table, which
+ * records the migration to format 4 and whether a restore has closed the keys. Engine thread only.
+ */
+final class ShardKeys {
+    private final Table.Changing rows;
+    private final OlderFormats older;
+    private final KvStateMachine.Windows windows;
+    private final ChangeLog log;
+    private final Consumer<Keyspaces> opened;
+
+    /** Empty while the shard has an older data format. */
+    private Optional<KeyTableRow> row;
+
+    private Optional<MvccKeyspace> table = Optional.empty();
+    private KeyStore store;
+    private KeyCommands commands;
+
+    /** @param opened receives the keyspaces now, and again whenever the data format changes their rules */
+    ShardKeys(
+            Table.Changing rows,
+            OlderFormats older,
+            KvStateMachine.Windows windows,
+            ChangeLog log,
+            Consumer<Keyspaces> opened)
+            throws IOException {
+        this.rows = rows;
+        this.older = older;
+        this.windows = windows;
+        this.log = log;
+        this.opened = opened;
+        this.row = keyTable(rows);
+        open();
+    }
+
+    /** Reads the row of the key table; empty while the shard has an older data format. */
+    static Optional<KeyTableRow> keyTable(Table rows) throws IOException {
+        Optional<byte[]> row = rows.get(Rows.KEY_TABLE);
+        return row.isEmpty() ? Optional.empty() : Optional.of(KeyTableRow.parseFrom(row.get()));
+    }
+
+    KeyStore store() {
+        return store;
+    }
+
+    KeyCommands commands() {
+        return commands;
+    }
+
+    KeyTableStatus status() {
+        return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE));
+    }
+
+    private void open() throws IOException {
+        Keyspaces keyspaces = row.isEmpty() ? older.keyspaces(rows) : Keyspaces.load(rows);
+        if (row.isEmpty()) {
+            store = older.store(rows, keyspaces, log);
+        } else {
+            TableStore complete = new TableStore(keyspaces, row.get(), log);
+            store = row.get().getMigrating() ? older.migrating(rows, row.get(), complete, log) : complete;
+            table = Optional.of(complete.table());
+            complete.table()
+                    .holdKeysOf((Sequencer) store, windows.versionsOf(row.get().getKeyspace()));
+        }
+        commands = new KeyCommands(store, log);
+        opened.accept(keyspaces);
+    }
+
+    /** Creates the key table if it is missing, moves the next keys into it, and returns the progress. */
+    KeyTableRow migrate(Migration migration) throws IOException {
+        if (row.isEmpty()) {
+            createKeyTable(migration);
+        }
+        if (store instanceof OlderFormats.Migrating migrating) {
+            set(migrating.step());
+            if (!row.orElseThrow().getMigrating()) {
+                table.orElseThrow().join(JoinState.JOINED);
+                open();
+            }
+        }
+        return row.orElseThrow();
+    }
+
+    /** A restore that is in progress ends by the rules that it began with. */
+    private void createKeyTable(Migration migration) throws IOException {
+        int number = migration.getShared() ? Keyspaces.DEFAULT : Keyspaces.UNLISTED;
+        KeyspaceCounters before = Keyspace.counters(rows, number);
+        if (before.getRestoring()) {
+            throw EtcdError.RESTORING.exception();
+        }
+        set(KeyTableRow.newBuilder()
+                .setKeyspace(number)
+                .setFirstSequence(Math.max(1, log.revision()))
+                .setMigrating(true)
+                .setKeysTotal(migration.getKeys())
+                .build());
+        open();
+        if (before.getJoin() != JoinState.JOINED) {
+            table.orElseThrow().join(JoinState.JOINING);
+        }
+    }
+
+    /** Closes the keys to clients, or opens them. */
+    KvResult setClosed(boolean isClosed) {
+        if (status().isComplete()) {
+            set(row.orElseThrow().toBuilder().setClosed(isClosed).build());
+        } else if (isClosed) {
+            return new KvResult.Rejected(
+                    ErrorCode.CONFLICT,
+                    "a shard does not have data format 4 yet, so its keys cannot be closed. `ashlar status` shows the"
+                            + " migration");
+        }
+        return new KvResult.Raised(log.revision());
+    }
+
+    /** Returns why a command may not run now. */
+    Optional<KvResult> refusal(KvCommand command) {
+        if (row.isPresent() && row.get().getClosed() && isClientAccess(command)) {
+            ApiException closed = KeyTableStatus.closedError();
+            return Optional.of(new KvResult.Rejected(closed.code(), closed.getMessage()));
+        }
+        return commands.refusal(command);
+    }
+
+    private static boolean isClientAccess(KvCommand command) {
+        return switch (command) {
+            case KvCommand.Put put -> !(put.precondition() instanceof Precondition.Restored);
+            case KvCommand.Delete _, KvCommand.Txn _, KvCommand.DeleteRange _, KvCommand.DeleteKeys _ -> true;
+            case KvCommand.Expire _,
+                    KvCommand.Lock _,
+                    KvCommand.Unlock _,
+                    KvCommand.ExpireLock _,
+                    KvCommand.FindLocks _,
+                    KvCommand.Raise _,
+                    KvCommand.Closing _ -> false;
+        };
+    }
+
+    private void set(KeyTableRow next) {
+        row = Optional.of(next);
+        rows.put(Rows.KEY_TABLE, next.toByteArray());
+    }
+}
