@@ -36,6 +36,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The compiler of messages; the library of the BOM must not be older. -->
     <protobuf.version>4.33.2</protobuf.version>
+    <okhttp.version>5.3.2</okhttp.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.4.1</archunit.version>
@@ -117,6 +118,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.squareup.okhttp3</groupId>
+        <artifactId>okhttp-jvm</artifactId>
+        <version>${okhttp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hdrhistogram</groupId>

@@ -75,7 +75,8 @@ test-contract: build
 
 test-etcd: build
 	$(CLEAR_REPORTS)
-	$(call tagged,suites) $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) $(ON_NATIVE)
+	$(call tagged,suites) $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) \
+	  $(if $(ETCD_MIB),-Dashlar.migrate.mib=$(ETCD_MIB)) $(ON_NATIVE)
 
 test-etcd-long:
 	@$(MAKE) --no-print-directory test-etcd SUITES=kubernetes,original

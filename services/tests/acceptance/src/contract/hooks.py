@@ -33,9 +33,10 @@ BEYOND_SCHEMAS = [
     # In the query or in the body: each may be missing, not both.
     ("unlock", r"name the owner in the query"),
     ("lock|unlock|lockHolder", r"leads out of /v1/locks/"),
-    # Rows have a form of their own.
+    # Rows and steps have a form of their own.
     ("restoreRows", r"has no rows of a backup"),
-    ("putKeyspace|restoreRows", r"Choose another name"),
+    ("copyStep", r"is no step of a migration|is not what this call takes"),
+    ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
 ]
 EXCUSES = {rule for _, rule in BEYOND_SCHEMAS}
 

@@ -556,6 +556,35 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+  /v1/keyspaces/{name}/copy:
+    parameters:
+      - {$ref: '#/components/parameters/keyspace'}
+    post:
+      operationId: copyStep
+      summary: One step of the migration of a running etcd
+      description: The body is a CopyStep of state.proto. May be sent twice.
+      tags: [cluster]
+      requestBody:
+        required: false
+        content:
+          application/octet-stream: {schema: {type: string, format: binary}}
+      responses:
+        '200':
+          description: The CopyStatus after the step
+          content:
+            application/octet-stream: {schema: {type: string, format: binary}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupported'}
+        '429': {$ref: '#/components/responses/later'}
+        '500': {$ref: '#/components/responses/internal'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
   /v1/cluster:
     get:
       operationId: cluster

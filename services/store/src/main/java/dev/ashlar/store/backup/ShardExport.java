@@ -47,7 +47,7 @@ public final class ShardExport {
         Optional<KeyspaceEntry> shared = Optional.empty();
         for (KeyspaceEntry entry : keyspaces.getKeyspacesList()) {
             boolean isDefault = entry.getNumber() == Keyspaces.DEFAULT;
-            if (entry.getName().isEmpty() || (isDefault && !form.servesEtcd() && isUnused(view, entry))) {
+            if (isLeftOut(view, entry) || (isDefault && !form.servesEtcd() && isUnused(view, entry))) {
                 continue;
             }
             if (isDefault && form.compact() && view.isJoined(Keyspaces.DEFAULT)) {
@@ -84,6 +84,15 @@ public final class ShardExport {
         }
         write(view, keyspace, section);
         return section.end();
+    }
+
+    /**
+     * Whether a keyspace is deleted, or is being migrated from an etcd, which still has its data. One team's migration must not
+     * stop the backups of all others.
+     */
+    private static boolean isLeftOut(KvView view, KeyspaceEntry entry) throws IOException {
+        return entry.getName().isEmpty()
+                || (entry.getNumber() != Keyspaces.DEFAULT && view.isBeingCopied(entry.getNumber()));
     }
 
     /** Whether a keyspace has nothing to save but its revision. */
@@ -199,7 +208,7 @@ public final class ShardExport {
         }
         try {
             for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
-                if (!keyspace.getName().isEmpty()) {
+                if (!isLeftOut(view, keyspace)) {
                     view.checkThatNotRestored(keyspace.getNumber());
                 }
             }
@@ -211,6 +220,7 @@ public final class ShardExport {
     static ApiException partlyRestored() {
         return new ApiException(
                 ErrorCode.CONFLICT,
-                "only a part of a backup is restored here: finish it with `ashlar restore --resume`, or keep that backup");
+                "only a part of a backup is restored here, or a part of an etcd migrated: finish it with"
+                        + " `ashlar restore --resume` or `ashlar migrate`");
     }
 }

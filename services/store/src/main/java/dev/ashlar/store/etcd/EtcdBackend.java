@@ -240,9 +240,16 @@ final class EtcdBackend implements Backend {
         if (!local.hearsLeader()) {
             return Optional.of(EtcdError.NO_LEADER);
         }
+        if (isBeingCopied()) {
+            return Optional.of(EtcdError.COPYING);
+        }
         boolean deleted =
                 replica.map(here -> here.kv().keyspaces().wasDeleted(number)).orElse(gone);
         return deleted ? Optional.of(EtcdError.NO_KEYSPACE) : Optional.empty();
+    }
+
+    private boolean isBeingCopied() {
+        return seen().filter(Seen::isBeingCopied).isPresent();
     }
 
     @Override
@@ -255,7 +262,12 @@ final class EtcdBackend implements Backend {
         return position().compose(told -> {
             long newest = told.getHeader().getRevision();
             if (local.isSettled() || seen().isPresent()) {
-                return applied(told).map(there -> Math.max(newest, revision()));
+                return applied(told).map(there -> {
+                    if (isBeingCopied()) {
+                        throw EtcdError.COPYING.exception();
+                    }
+                    return Math.max(newest, revision());
+                });
             }
             // Until a replica knows the keyspace, nothing here can check the rights of etcd's users.
             Future<Void> served = permissions.areNeeded() ? Future.succeededFuture() : feed.checkServed(number, newest);

@@ -22,6 +22,7 @@ import io.vertx.ext.web.Router;
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.ForwardedAnswer;
 import dev.ashlar.etcd.proto.ForwardedAnswers;
 import dev.ashlar.etcd.proto.ForwardedCall;
@@ -56,6 +57,8 @@ class EtcdRoute {
     static final String PART = "PART";
     /** In place of a method: a command of an administrator, as it comes into the log. */
     static final String APPLY = "APPLY";
+    /** In place of a method: the next keys of the copy of an etcd. */
+    static final String COPIED = "COPIED";
     /** In place of a method: the keyspaces. */
     static final String REPORT = "REPORT";
     /** Limit for a request. What a backup has of a key is a little longer than the request that wrote it. */
@@ -203,6 +206,7 @@ class EtcdRoute {
                 case REPORT -> work.report(replica);
                 case CALLS -> calls(body, asker);
                 case PART -> work.part(replica, number, RangeRequest.parseFrom(body), asker);
+                case COPIED -> work.copied(replica, number, CopyStep.parseFrom(body), asker);
                 case APPLY -> work.apply(replica, KeyspaceCommand.parseFrom(body));
                 default ->
                     method.isEmpty()

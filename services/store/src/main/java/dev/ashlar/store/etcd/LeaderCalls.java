@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.ChangesRequest;
+import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceReport;
@@ -65,6 +66,11 @@ class LeaderCalls {
     /** Has the log apply a command of an administrator of the cluster. */
     Future<byte[]> apply(KeyspaceCommand command) {
         return sendOwn(EtcdRoute.APPLY, NONE, command, leading -> work.apply(leading, command));
+    }
+
+    /** The encoded response to a step that reads the copy of an etcd. */
+    Future<byte[]> copied(int keyspace, CopyStep read) {
+        return sendOwn(EtcdRoute.COPIED, keyspace, read, leading -> work.copied(leading, keyspace, read, thisStore()));
     }
 
     /** All keyspaces. */

@@ -23,6 +23,7 @@ import dev.ashlar.etcd.call.Work;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.Cleaning;
+import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
@@ -181,11 +182,22 @@ class LeaderWork {
         if (!command.hasCreation() && !command.hasDeletion() && !command.hasRestoration() && !command.hasJoining()) {
             return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
         }
+        if (command.getRestoration().hasCopy() && !replica.kv().keyTable().exists()) {
+            // The rules of data format 3 would take the step for the first part of a backup.
+            return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
+        }
         return replicas.format() < KeyspaceSubmission.FORMAT
                 ? Future.failedFuture(EtcdError.NOT_FINALIZED.exception())
                 : confirmed(replica)
                         .compose(leads -> submit(replica, command.toBuilder()))
                         .map(applied -> applied.answer().toByteArray());
+    }
+
+    /** An encoded {@code CopyStatus} with the next keys of a copy in progress, for an administrator of the cluster. */
+    Future<byte[]> copied(Replica replica, int number, CopyStep read, Asker asker) {
+        return confirmed(replica)
+                .compose(
+                        leads -> read(longReads, replica, number, asker, keyspace -> keyspace.copied(read.getAfter())));
     }
 
     /** An encoded {@link KeyspaceReport} of all keyspaces. */

@@ -13,8 +13,14 @@ final class Problems {
         EtcdError error = failed instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE;
         String why = error.text().replaceFirst("^ashlar: ", "");
         return switch (error) {
-            case NOT_FINALIZED, HAS_KEYS, KEYSPACE_STAYS, TOO_MANY_KEYSPACES ->
-                new ApiException(ErrorCode.CONFLICT, why);
+            case NOT_FINALIZED,
+                    NO_KEY_TABLE,
+                    HAS_KEYS,
+                    COPY_BEHIND,
+                    COPY_DIFFERS,
+                    TOO_MANY_USERS,
+                    KEYSPACE_STAYS,
+                    TOO_MANY_KEYSPACES -> new ApiException(ErrorCode.CONFLICT, why);
             case NOT_A_REQUEST, BAD_KEYSPACE_NAME -> new ApiException(ErrorCode.INVALID_ARGUMENT, why);
             case NO_KEYSPACE -> new ApiException(ErrorCode.NOT_FOUND, why);
             case NO_LEADER -> new ApiException(ErrorCode.NO_LEADER, why, 1_000);

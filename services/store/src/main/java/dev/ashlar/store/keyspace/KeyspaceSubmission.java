@@ -104,7 +104,10 @@ public final class KeyspaceSubmission implements Command {
             case LEASE_REVOKE, LEASE_EXPIRY -> hasFewKeys ? FEW_KEYS : Limits.ENTRY_ROWS_MAX;
             // The list of the keyspaces is one row, but a long one.
             case CLEANING, CREATION, DELETION, JOINING, MIGRATION -> Limits.ENTRY_ROWS_MAX;
-            case RESTORATION -> command.getRestoration().getRowsCount();
+            case RESTORATION ->
+                command.getRestoration().hasCopy()
+                        ? Limits.ENTRY_ROWS_MAX
+                        : command.getRestoration().getRowsCount();
             default -> 1;
         };
     }

@@ -22,10 +22,17 @@ public final class VisibleKeyspaces {
      * @param auth users and roles
      * @param isJoined whether {@code /v1/kv} has the same keys
      * @param isBeingRestored whether parts of a backup are still to come
+     * @param isBeingCopied whether that restore is the copy of a running etcd
      * @param answers whether reads are answered: no restore, join or revocation is in progress
      */
     public record Seen(
-            long revision, long bytes, AuthRow auth, boolean isJoined, boolean isBeingRestored, boolean answers) {
+            long revision,
+            long bytes,
+            AuthRow auth,
+            boolean isJoined,
+            boolean isBeingRestored,
+            boolean isBeingCopied,
+            boolean answers) {
         public boolean canBeJoined() {
             return !isJoined && !isBeingRestored;
         }
@@ -94,6 +101,7 @@ public final class VisibleKeyspaces {
                 keyspace.auth(),
                 keyspace.isJoined() && !keyspace.isJoining(),
                 keyspace.isBeingRestored(),
+                keyspace.isBeingCopied(),
                 !keyspace.isBeingRestored() && !keyspace.isJoining() && !keyspace.isRevoking());
     }
 }

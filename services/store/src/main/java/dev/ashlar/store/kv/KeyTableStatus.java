@@ -51,8 +51,9 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
     public static ApiException closedError() {
         return new ApiException(
                 ErrorCode.RESTORING,
-                "a backup is being restored, and the keys are unavailable until the restore ends. Nothing was changed;"
-                        + " retry later. If the restore was interrupted, finish it with `ashlar restore --resume`");
+                "a backup is being restored or an etcd migrated, and the keys are unavailable until that ends. Nothing was"
+                        + " changed; retry later. If it was interrupted, finish it with `ashlar restore --resume` or"
+                        + " `ashlar migrate`");
     }
 
     /** Whether all keys are in the table. */

@@ -127,7 +127,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     @Override
     protected Applied apply(KeyspaceCommand command, long nowMs) throws IOException {
         if (!command.hasMigration()) {
-            return keys.store().apply(command);
+            return keys.apply(command);
         }
         boolean hadKeyTable = keys.status().exists();
         KeyTableRow progress = keys.migrate(command.getMigration());

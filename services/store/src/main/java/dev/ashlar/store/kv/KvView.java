@@ -157,6 +157,11 @@ public final class KvView implements AutoCloseable {
                 && isJoined(number);
     }
 
+    /** Whether a keyspace has the unfinished copy of an etcd. */
+    public boolean isBeingCopied(int number) throws IOException {
+        return shard.readKeyspace(view, number, Keyspace::isBeingCopied);
+    }
+
     /** Whether a keyspace has the keys of {@code /v1/kv}. */
     public boolean isJoined(int number) throws IOException {
         return shard.readKeyspace(view, number, Keyspace::isJoined);

@@ -8,8 +8,10 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.JoinState;
 import dev.ashlar.etcd.proto.KeyTableRow;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
@@ -85,6 +87,20 @@ final class ShardKeys {
         opened.accept(keyspaces);
     }
 
+    /** Applies a command of a keyspace. While an etcd is being copied into the key table, its keys are closed. */
+    Applied apply(KeyspaceCommand command) throws IOException {
+        boolean wasBeingCopied = isBeingCopied();
+        Applied applied = store.apply(command);
+        if (isBeingCopied() != wasBeingCopied) {
+            set(row.orElseThrow().toBuilder().setClosed(!wasBeingCopied).build());
+        }
+        return applied;
+    }
+
+    private boolean isBeingCopied() {
+        return table.isPresent() && table.get().isBeingCopied();
+    }
+
     /** Creates the key table if it is missing, moves the next keys into it, and returns the progress. */
     KeyTableRow migrate(Migration migration) throws IOException {
         if (row.isEmpty()) {
@@ -121,6 +137,12 @@ final class ShardKeys {
 
     /** Closes the keys to clients, or opens them. */
     KvResult setClosed(boolean isClosed) {
+        if (isBeingCopied()) {
+            return new KvResult.Rejected(
+                    ErrorCode.CONFLICT,
+                    "an etcd is being migrated into the keyspace default; nothing was changed. Finish that with"
+                            + " `ashlar migrate`, or discard it with `ashlar migrate --abort`");
+        }
         if (status().isComplete()) {
             set(row.orElseThrow().toBuilder().setClosed(isClosed).build());
         } else if (isClosed) {
@@ -141,9 +163,9 @@ final class ShardKeys {
         return commands.refusal(command);
     }
 
-    private static boolean isClientAccess(KvCommand command) {
+    private boolean isClientAccess(KvCommand command) {
         return switch (command) {
-            case KvCommand.Put put -> !(put.precondition() instanceof Precondition.Restored);
+            case KvCommand.Put put -> isBeingCopied() || !(put.precondition() instanceof Precondition.Restored);
             case KvCommand.Delete _, KvCommand.Txn _, KvCommand.DeleteRange _, KvCommand.DeleteKeys _ -> true;
             case KvCommand.Expire _,
                     KvCommand.Lock _,

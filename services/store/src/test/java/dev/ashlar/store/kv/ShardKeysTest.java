@@ -1,21 +1,33 @@
 package dev.ashlar.store.kv;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
+import com.google.protobuf.ByteString;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.CopyPosition;
+import dev.ashlar.etcd.proto.CopyStep;
+import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCreation;
+import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.backup.ShardExport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Keys that a restore has closed. */
 class ShardKeysTest {
+    private static final long SOURCE_REVISION = 304;
     private static final KvCommand CLOSE = new KvCommand.Closing(true);
     private static final KvCommand OPEN = new KvCommand.Closing(false);
     private static final ScanRequest ALL = new ScanRequest("", "", "", 9, false, false, Optional.empty());
@@ -69,6 +81,81 @@ class ShardKeysTest {
         kv.one(OPEN);
 
         assertThat(kv.idempotent("id", KvFixture.put("a", "1"))).isEqualTo(new KvResult.Written(1, true));
+    }
+
+    @Test
+    void theCopyOfAnEtcdClosesTheKeysUntilItsCutoverAndGivesThemNewETags() throws IOException {
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.BEGIN);
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.WRITE, "a", "b");
+        kv.reopen();
+
+        assertThat(kv.apply(KvFixture.put("c", "early"), KvFixture.put("c", "saved", Precondition.RESTORED, 0), OPEN))
+                .extracting(result -> ((KvResult.Rejected) result).code())
+                .containsExactly(ErrorCode.RESTORING, ErrorCode.RESTORING, ErrorCode.CONFLICT);
+        assertRefused(() -> kv.shard.scan(ALL, 1 << 20));
+        assertThatThrownBy(this::backUp).hasMessageContaining("ashlar migrate");
+
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.CUTOVER);
+
+        assertThat(kv.shard.scan(ALL, 1 << 20).items())
+                .extracting(Item::revision)
+                .containsExactly(1L, 2L);
+        assertThat(kv.value("b")).isEqualTo("b".repeat(2_000));
+        assertThat(kv.one(KvFixture.put("a", "next"))).isEqualTo(new KvResult.Written(3, false));
+        assertThat(kv.etcdRevision()).isEqualTo(SOURCE_REVISION + 1);
+    }
+
+    @Test
+    void aDiscardedCopyOpensTheKeys() throws IOException {
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.BEGIN);
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.WRITE, "a");
+
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.DISCARD);
+        assertThat(kv.shard.keyTable().isClosed()).isTrue();
+        copy(Keyspaces.DEFAULT, CopyStep.Kind.DISCARD);
+
+        assertThat(kv.shard.scan(ALL, 1 << 20).items()).isEmpty();
+        assertThat(kv.one(KvFixture.put("a", "mine"))).isEqualTo(new KvResult.Written(3, true));
+    }
+
+    @Test
+    void theCopyIntoANamedKeyspaceStopsNeitherOtherKeysNorBackups() throws IOException {
+        kv.etcd(KeyspaceCommand.newBuilder()
+                .setCreation(KeyspaceCreation.newBuilder().setName("team-a")));
+        copy(1, CopyStep.Kind.BEGIN);
+        copy(1, CopyStep.Kind.WRITE, "copied");
+
+        kv.one(KvFixture.put("mine", "1"));
+
+        assertThat(backUp()).contains("mine").doesNotContain("team-a", "copied");
+        copy(1, CopyStep.Kind.CUTOVER);
+        assertThat(backUp()).contains("mine", "team-a", "copied");
+    }
+
+    private void copy(int keyspace, CopyStep.Kind kind, String... keys) throws IOException {
+        CopyStep.Builder step = CopyStep.newBuilder()
+                .setKind(kind)
+                .setPosition(CopyPosition.newBuilder().setRevision(SOURCE_REVISION));
+        for (String key : keys) {
+            step.addKeys(KeyValue.newBuilder()
+                    .setKey(ByteString.copyFromUtf8(key))
+                    .setValue(ByteString.copyFromUtf8(key.repeat(2_000)))
+                    .setCreateRevision(7)
+                    .setModRevision(7)
+                    .setVersion(1));
+        }
+        kv.etcd(KeyspaceCommand.newBuilder()
+                .setKeyspace(keyspace)
+                .setRestoration(Restoration.newBuilder().setCopy(step)));
+    }
+
+    /** The bytes of the shard's section, as text. */
+    private String backUp() throws IOException {
+        ByteArrayOutputStream section = new ByteArrayOutputStream();
+        try (KvView view = kv.shard.view()) {
+            ShardExport.write(view, 0, new ShardExport.Form(false, false), section);
+        }
+        return section.toString(StandardCharsets.ISO_8859_1);
     }
 
     private static void assertRefused(ThrowingCallable read) {

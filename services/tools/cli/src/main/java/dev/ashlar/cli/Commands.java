@@ -23,6 +23,7 @@ import dev.ashlar.cli.command.KeyspaceCommand;
 import dev.ashlar.cli.command.LockCommand;
 import dev.ashlar.cli.command.LocksCommand;
 import dev.ashlar.cli.command.LsCommand;
+import dev.ashlar.cli.command.MigrateCommand;
 import dev.ashlar.cli.command.PutCommand;
 import dev.ashlar.cli.command.RecoverCommand;
 import dev.ashlar.cli.command.RestoreCommand;
@@ -57,6 +58,7 @@ public final class Commands {
                             "keyspace",
                             "backup",
                             "restore",
+                            "migrate",
                             "recover",
                             "bench")),
             new Group("This machine:", List.of("dev", "context", "completion")));
@@ -90,6 +92,7 @@ public final class Commands {
             case "keyspace" -> new KeyspaceCommand();
             case "backup" -> new BackupCommand();
             case "restore" -> new RestoreCommand();
+            case "migrate" -> new MigrateCommand();
             case "recover" -> new RecoverCommand();
             case "bench" -> new BenchCommand();
             case "dev" -> new DevCommand();

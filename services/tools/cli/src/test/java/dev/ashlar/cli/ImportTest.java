@@ -236,12 +236,12 @@ class ImportTest {
     void aSnapshotOfEtcdIsRecognized(@TempDir Path directory) throws IOException {
         byte[] snapshot = Arrays.copyOf(HexFormat.of().parseHex("00000000000000000400000000000000edda0ced02"), 4096);
 
-        assertThat(ashlar(snapshot).err()).hasLineCount(1).contains("snapshot of etcd", "make-mirror");
+        assertThat(ashlar(snapshot).err()).hasLineCount(1).contains("snapshot of etcd", "ashlar migrate");
 
         Path file = Files.write(directory.resolve("snapshot.db"), snapshot);
         Ran restore = Ran.ashlar("restore", file.toString(), "-e", store.url());
         assertThat(restore.exit()).isEqualTo(3);
-        assertThat(restore.err()).contains("snapshot of etcd", "etcdutl snapshot restore", "make-mirror");
+        assertThat(restore.err()).contains("snapshot of etcd", "etcdutl snapshot restore", "ashlar migrate");
         assertThat(store.asked).isEmpty();
     }
 

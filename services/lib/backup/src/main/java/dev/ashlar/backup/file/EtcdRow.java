@@ -6,7 +6,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.protobuf.ProtoReader;
 
 /**
  * A row of a keyspace in a backup: a {@code SavedRow} of state.proto, of which a client needs a few fields. They are
@@ -21,9 +21,6 @@ public final class EtcdRow {
     private static final int KV_LEASE = 6;
     private static final int LEASE_ID = 1;
     private static final int LEASE_TTL_S = 2;
-
-    private static final int VARINT = 0;
-    private static final int LENGTH_DELIMITED = 2;
 
     private final byte[] row;
 
@@ -45,7 +42,7 @@ public final class EtcdRow {
         try {
             return Optional.of(StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(field(keyValue(), KV_KEY))
+                    .decode(ByteBuffer.wrap(keyValue().bytes(KV_KEY)))
                     .toString());
         } catch (CharacterCodingException binary) {
             return Optional.empty();
@@ -53,64 +50,21 @@ public final class EtcdRow {
     }
 
     public byte[] value() throws IOException {
-        ByteBuffer field = field(keyValue(), KV_VALUE);
-        byte[] value = new byte[field.remaining()];
-        field.get(value);
-        return value;
+        return keyValue().bytes(KV_VALUE);
     }
 
     /** The lease of a key, or the ID of a lease; 0 for none. */
     public long lease() throws IOException {
-        return number(
-                isLease() ? field(field(ByteBuffer.wrap(row), ROW_LEASE), LEASE_ID) : field(keyValue(), KV_LEASE));
+        return isLease()
+                ? new ProtoReader(row).message(ROW_LEASE).number(LEASE_ID)
+                : keyValue().number(KV_LEASE);
     }
 
     public long leaseTtlS() throws IOException {
-        return number(field(field(ByteBuffer.wrap(row), ROW_LEASE), LEASE_TTL_S));
+        return new ProtoReader(row).message(ROW_LEASE).number(LEASE_TTL_S);
     }
 
-    private ByteBuffer keyValue() throws IOException {
-        return field(field(ByteBuffer.wrap(row), ROW_KEY), SAVED_KEY_KV);
-    }
-
-    /** The bytes of a field; none if the message lacks it, which protobuf reads as the default value. */
-    private static ByteBuffer field(ByteBuffer message, int number) throws IOException {
-        while (message.hasRemaining()) {
-            long tag = number(message);
-            long length =
-                    switch ((int) (tag & 7)) {
-                        case VARINT -> varintLength(message);
-                        case LENGTH_DELIMITED -> number(message);
-                        default -> -1;
-                    };
-            if (length < 0 || length > message.remaining()) {
-                throw new BackupException("a row of a keyspace is malformed: the backup is damaged");
-            }
-            if (tag >>> 3 == number) {
-                return message.slice(message.position(), (int) length);
-            }
-            message.position(message.position() + (int) length);
-        }
-        return ByteBuffer.allocate(0);
-    }
-
-    private static int varintLength(ByteBuffer message) {
-        int length = 1;
-        while (length < message.remaining() && message.get(message.position() + length - 1) < 0) {
-            length++;
-        }
-        return length;
-    }
-
-    private static long number(ByteBuffer bytes) {
-        long number = 0;
-        for (int shift = 0; bytes.hasRemaining(); shift += 7) {
-            byte next = bytes.get();
-            number |= (long) (next & 0x7f) << shift;
-            if (next >= 0) {
-                break;
-            }
-        }
-        return number;
+    private ProtoReader keyValue() throws IOException {
+        return new ProtoReader(row).message(ROW_KEY).message(SAVED_KEY_KV);
     }
 }

@@ -10,9 +10,8 @@ public final class EtcdSnapshot {
 
     /** What to do with such a file, as a message to the user. */
     public static final String ADVICE = "this is a snapshot of etcd, which only etcd can read. Unpack it with"
-            + " `etcdutl snapshot restore FILE --data-dir DIR`, run `etcd --data-dir DIR`, and copy the keys with"
-            + " `etcdctl --endpoints ETCD make-mirror STORE:2379`. Revisions and leases are not copied"
-            + " (docs/from-etcd-and-consul.md)";
+            + " `etcdutl snapshot restore FILE --data-dir DIR`, run `etcd --data-dir DIR`, and copy that etcd with"
+            + " `ashlar migrate --from http://localhost:2379 --cutover` (docs/migrate-from-etcd.md)";
 
     private static final int MAGIC = 0xED0CDAED;
 

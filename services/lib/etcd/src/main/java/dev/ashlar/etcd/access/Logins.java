@@ -11,6 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.common.password.Passwords;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.UserEntry;
 import dev.ashlar.etcd.state.EtcdError;

@@ -46,7 +46,9 @@ final class ChangeReader {
             }
             events.add(event);
         }
-        long compacted = counters.getCompacted();
+        // A copy has the keys of its base revision, but not the changes that made it.
+        long compacted = Math.max(
+                counters.getCompacted(), counters.hasCopy() ? counters.getCopy().getBase() + 1 : 0);
         if (events.size() == found.size()) {
             return new Changes(events, counters.getRevision(), 0, compacted);
         }

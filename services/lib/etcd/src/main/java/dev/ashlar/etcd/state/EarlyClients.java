@@ -40,6 +40,10 @@ final class EarlyClients {
         return fits ? Optional.of(early) : Optional.empty();
     }
 
+    boolean hasKeys() {
+        return !keys.isEmpty();
+    }
+
     private boolean add(Versions.Found key) {
         keys.add(key);
         keyBytes += key.version().getBytes();
@@ -70,6 +74,7 @@ final class EarlyClients {
                 .commit(keyspace.counters)
                 .setRevision(deletions.current())
                 .setRestoring(true)
+                .clearCopy()
                 .clearBytes()
                 .clearCleaning()
                 .clearCleanedTo()

@@ -98,6 +98,21 @@ public enum EtcdError {
     RESTORING(
             Code.UNAVAILABLE,
             "ashlar: a backup is being restored; when it was interrupted, go on with `ashlar restore --resume`"),
+    COPYING(
+            Code.UNAVAILABLE,
+            "ashlar: this keyspace is being migrated from etcd, and opens at the cutover; nothing was changed. If"
+                    + " `ashlar migrate` was interrupted, repeat it"),
+    NO_KEY_TABLE(
+            Code.FAILED_PRECONDITION,
+            "ashlar: a migration from etcd needs data format 4; nothing was changed. Run `ashlar finalize`, and wait until"
+                    + " `ashlar status` shows that format"),
+    COPY_BEHIND(
+            Code.FAILED_PRECONDITION,
+            "ashlar: the revision of the keyspace is not below that of the etcd; nothing was changed. Use a new keyspace"),
+    COPY_DIFFERS(
+            Code.FAILED_PRECONDITION,
+            "ashlar: a change of the etcd does not continue the copy, so the two differ. Discard the copy with"
+                    + " `ashlar migrate --abort`, and migrate again"),
     JOINING(
             Code.UNAVAILABLE,
             "ashlar: the keys of /v1/kv are being added to this keyspace; nothing was changed. Try again in some seconds."

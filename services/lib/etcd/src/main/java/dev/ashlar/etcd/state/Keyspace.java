@@ -11,6 +11,7 @@ import com.google.protobuf.Message;
 
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.CopyStatus;
 import dev.ashlar.etcd.proto.HashKVRequest;
 import dev.ashlar.etcd.proto.HashKVResponse;
 import dev.ashlar.etcd.proto.HashResponse;
@@ -117,9 +118,25 @@ public class Keyspace {
 
     // ---- Backups
 
-    /** Whether parts of a backup are still to come. */
+    /** Whether parts of a backup, or of the copy of an etcd, are still to come. */
     public boolean isBeingRestored() {
         return counters.getRestoring();
+    }
+
+    /** Whether the restore in progress is the copy of a running etcd. */
+    public boolean isBeingCopied() {
+        return counters.getRestoring() && counters.hasCopy();
+    }
+
+    /** The keys of a copy in progress after a key, which no client can read yet. */
+    public Applied copied(ByteString last) throws IOException {
+        CopyStatus.Builder status = CopyStatus.newBuilder();
+        if (isBeingCopied() && !counters.getCopy().getDiscarding()) {
+            status.setState(CopyStatus.State.COPYING)
+                    .setProgress(counters.getCopy())
+                    .addAllKeys(keysAfter(last));
+        }
+        return new Applied(status.build(), counters.getRevision());
     }
 
     /**
@@ -168,11 +185,13 @@ public class Keyspace {
     }
 
     public Applied range(RangeRequest request) throws IOException {
+        checkThatOpen();
         return answered(rangeOf(request).build());
     }
 
     /** Answers a range with its first keys; see {@link RangeRead#part}. */
     public Applied part(RangeRequest request) throws IOException {
+        checkThatOpen();
         check(request);
         return answered(RangeRead.part(versions, budget, request).build());
     }
@@ -184,6 +203,7 @@ public class Keyspace {
 
     /** Runs a transaction that changes nothing. */
     public Applied read(TxnRequest txn) throws IOException {
+        checkThatOpen();
         Revision unused = new Revision(this, Sequencer.NONE);
         return answered(EtcdTxn.run(this, versions, unused, txn));
     }
@@ -281,7 +301,7 @@ public class Keyspace {
     /** Refuses a request of etcd's API while the keyspace has only a part of its keys. */
     protected final void checkThatOpen() {
         if (counters.getRestoring()) {
-            throw EtcdError.RESTORING.exception();
+            throw (isBeingCopied() ? EtcdError.COPYING : EtcdError.RESTORING).exception();
         }
         if (isJoining()) {
             throw EtcdError.JOINING.exception();
@@ -304,7 +324,7 @@ public class Keyspace {
      * @param fromMs no lease that still exists expires earlier; deleted rows before it cost nothing then
      */
     public List<LeaseExpiry> dueLeases(long fromMs, long nowMs, int max) throws IOException {
-        return leases.due(fromMs, nowMs, max);
+        return isBeingRestored() ? List.of() : leases.due(fromMs, nowMs, max);
     }
 
     /** When the next lease expires after a time; {@link Long#MAX_VALUE} without one. */

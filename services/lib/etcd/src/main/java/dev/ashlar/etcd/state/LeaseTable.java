@@ -46,6 +46,13 @@ public final class LeaseTable {
         table.put(rows.expiry(expiresAtMs, lease), NOTHING);
     }
 
+    /** Gives every lease its whole time to live. */
+    void renewAll(long nowMs) throws IOException {
+        for (long lease : all()) {
+            renew(lease, get(lease).orElseThrow().getTtlS(), nowMs);
+        }
+    }
+
     private void forgetExpiry(long lease) throws IOException {
         Optional<LeaseRow> before = get(lease);
         if (before.isPresent()) {

@@ -15,6 +15,7 @@ import dev.ashlar.etcd.proto.JoinState;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseRevokeResponse;
+import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.Revocation;
 
 /**
@@ -83,14 +84,17 @@ public final class MvccKeyspace extends WritableKeyspace {
             case LEASE_EXPIRY -> expire(request.getLeaseExpiry(), nowMs);
             case CLEANING -> isRevoking() ? deleteKeys(counters.getRevocation()) : clean();
             case AUTH_CHANGE -> change(request.getAuthChange());
-            case RESTORATION ->
-                restored(
-                        request.getRestoration(),
-                        new Restore(this, sequencer).restore(request.getRestoration(), auth(), nowMs));
+            case RESTORATION -> restore(request.getRestoration(), nowMs);
             case JOINING -> CompactionResponse.getDefaultInstance();
             case CREATION, DELETION, MIGRATION, REQUEST_NOT_SET ->
                 throw new IOException("a command of a newer version is in the log");
         };
+    }
+
+    private Message restore(Restoration part, long nowMs) throws IOException {
+        return part.hasCopy()
+                ? new EtcdCopy(this, sequencer).apply(part.getCopy(), nowMs)
+                : restored(part, new Restore(this, sequencer).restore(part, auth(), nowMs));
     }
 
     /** Changes of a request. */

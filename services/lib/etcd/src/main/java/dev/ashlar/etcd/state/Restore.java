@@ -142,9 +142,7 @@ final class Restore {
     }
 
     private KeyspaceCounters.Builder end(KeyspaceCounters counters, long savedRevision, long nowMs) throws IOException {
-        for (long lease : leases.all()) {
-            leases.renew(lease, leases.get(lease).orElseThrow().getTtlS(), nowMs);
-        }
+        leases.renewAll(nowMs);
         long revision = BackupReader.revisionAfter(Math.max(savedRevision, counters.getRevision()), nowMs);
         return KeyspaceCounters.newBuilder()
                 .setRevision(revision)

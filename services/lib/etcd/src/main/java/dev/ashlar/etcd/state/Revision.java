@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.DeleteRangeResponse;
+import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
@@ -36,7 +37,7 @@ public final class Revision implements EtcdTxn.Writes {
     private final LeaseTable leases;
     private final Sequencer sequencer;
     private final boolean isRestoring;
-    private final long number;
+    private long number;
     private final List<Sequencer.Change> numbered = new ArrayList<>();
 
     private int changes;
@@ -46,17 +47,26 @@ public final class Revision implements EtcdTxn.Writes {
 
     /** Begins the next revision, or continues that of a revocation. */
     Revision(Keyspace keyspace, Sequencer sequencer) {
+        this(keyspace, sequencer, keyspace.counters.getRestoring());
+    }
+
+    private Revision(Keyspace keyspace, Sequencer sequencer, boolean isRestoring) {
         KeyspaceCounters counters = keyspace.counters;
         this.table = keyspace.command;
         this.rows = keyspace.rows;
         this.versions = keyspace.versions;
         this.leases = keyspace.leases;
         this.sequencer = sequencer;
-        this.isRestoring = counters.getRestoring();
+        this.isRestoring = isRestoring;
         this.number = isRestoring ? Keyspace.FIRST_REVISION : counters.getRevision() + 1;
         this.changes = isRestoring
                 ? counters.getRestoredChanges()
                 : counters.getRevocation().getNextChange();
+    }
+
+    /** Begins changes that {@link #repeat} writes. They keep their history, although the keyspace is being restored. */
+    static Revision ofCopy(Keyspace keyspace, Sequencer sequencer) {
+        return new Revision(keyspace, sequencer, false);
     }
 
     @Override
@@ -127,6 +137,22 @@ public final class Revision implements EtcdTxn.Writes {
             delete(one.key(), one.version());
         }
         return response.build();
+    }
+
+    /** Writes a change that another etcd has made, with its revisions and its version. The lease need not exist yet. */
+    void repeat(Event event, int change) throws IOException {
+        KeyValue kv = event.getKv();
+        number = kv.getModRevision();
+        changes = change;
+        if (event.getType() == Event.EventType.DELETE) {
+            delete(kv.getKey());
+        } else {
+            KeyVersion.Builder now = KeyVersion.newBuilder()
+                    .setCreateRevision(kv.getCreateRevision())
+                    .setVersion(kv.getVersion())
+                    .setLease(kv.getLease());
+            put(kv.getKey(), versions.newest(kv.getKey()), now, kv.getValue());
+        }
     }
 
     // ---- /v1/kv
@@ -224,7 +250,7 @@ public final class Revision implements EtcdTxn.Writes {
     /** Writes a change, and the version that it makes. */
     private KeyVersion write(ByteString key, Optional<KeyVersion> before, KeyVersion.Builder now, ByteString value) {
         now.setModRevision(number).setChange(changes++);
-        if (!now.getDeleted()) {
+        if (!now.getDeleted() && now.getVersion() == 0) {
             now.setCreateRevision(before.map(KeyVersion::getCreateRevision).orElse(number))
                     .setVersion(before.map(KeyVersion::getVersion).orElse(0L) + 1);
         }

@@ -51,10 +51,17 @@ final class Users {
         Users users = new Users(before);
         Message answer = users.answer(change);
         AuthRow after = users.auth.build();
-        if (after.getSerializedSize() > BYTES_MAX && after.getSerializedSize() > before.getSerializedSize()) {
-            throw EtcdError.TOO_MANY_USERS.exception();
+        if (after.getSerializedSize() > before.getSerializedSize()) {
+            checkSize(after);
         }
         return new Changed(after, answer);
+    }
+
+    /** Refuses users and roles that are too large. */
+    static void checkSize(AuthRow auth) {
+        if (auth.getSerializedSize() > BYTES_MAX) {
+            throw EtcdError.TOO_MANY_USERS.exception();
+        }
     }
 
     /** Whether a change can make users and roles larger. */

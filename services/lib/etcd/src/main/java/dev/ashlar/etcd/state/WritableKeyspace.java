@@ -68,6 +68,10 @@ public abstract class WritableKeyspace extends Keyspace {
         quotaBytes = bytes;
     }
 
+    final long quotaBytes() {
+        return quotaBytes;
+    }
+
     /** Whether the quota has room for more bytes. */
     public final boolean hasRoomFor(long bytes) {
         return quotaBytes == 0 || counters.getBytes() + bytes <= quotaBytes;
@@ -117,9 +121,14 @@ public abstract class WritableKeyspace extends Keyspace {
 
     protected final Message change(AuthChange change) {
         Users.Changed changed = Users.apply(auth, change);
-        auth = changed.auth();
-        command.put(rows.users(), auth.toByteArray());
+        replaceAuth(changed.auth());
         return changed.answer();
+    }
+
+    /** The command must not be refused after this. */
+    final void replaceAuth(AuthRow next) {
+        auth = next;
+        command.put(rows.users(), auth.toByteArray());
     }
 
     /** Takes over the counters after a part of a backup, and its users, unless the part has changed nothing. */

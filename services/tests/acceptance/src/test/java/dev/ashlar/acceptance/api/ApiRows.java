@@ -143,6 +143,7 @@ final class ApiRows {
             step("DELETE", "/v1/keyspaces/team?no=1", "", "400 invalid_argument", "no"),
             step("POST", "/v1/keyspaces/default/rows", "", "400 invalid_argument", "backup"),
             step("POST", "/v1/keyspaces/default/rows?backup=b", "xxxxx", "400 invalid_argument", "no rows"),
+            step("POST", "/v1/keyspaces/default/copy", "xxxxx", "400 invalid_argument", "no step"),
             step("GET", "/v1/nothing", "", "404 not_found", ""),
             step("POST", "/v1/kv/T/a", "x", "405 method_not_allowed", ""));
 

@@ -50,6 +50,7 @@ final class TokenWalk {
             "PUT    /v1/keyspaces/team?no=1             401 403 403 403 +",
             "DELETE /v1/keyspaces/team?no=1             401 403 403 403 +",
             "POST   /v1/keyspaces/default/rows?no=1     401 403 403 403 +",
+            "POST   /v1/keyspaces/default/copy?no=1     401 403 403 403 +",
             "GET    /v1/cluster                         401 +   +   +   +",
             "GET    /v1/nothing                         401 403 403 403 +",
             "GET    /q/openapi                          401 403 403 403 +",

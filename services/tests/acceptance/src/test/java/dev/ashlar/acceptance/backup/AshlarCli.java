@@ -44,7 +44,12 @@ public final class AshlarCli {
 
     /** Starts a long-running command, such as {@code dev}. Its standard output and error go to a file. */
     public static Process start(Path output, Object... arguments) throws IOException {
-        return builder(Map.of(), arguments).redirectOutput(output.toFile()).start();
+        return start(Map.of(), output, arguments);
+    }
+
+    /** The same with these environment variables. */
+    public static Process start(Map<String, String> environment, Path output, Object... arguments) throws IOException {
+        return builder(environment, arguments).redirectOutput(output.toFile()).start();
     }
 
     private static ProcessBuilder builder(Map<String, String> environment, Object... arguments) {

@@ -26,8 +26,6 @@ import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.FreePorts;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
-import dev.ashlar.launch.LocalProcess;
-import dev.ashlar.launch.Ports;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -47,7 +45,7 @@ class DifferencesTest {
     private static final int QUOTA = 1 << 20;
 
     private LocalCluster cluster;
-    private LocalProcess stock;
+    private StockEtcd stock;
     private Server etcd;
     private Server ashlar;
     private int keyspaces;
@@ -111,28 +109,15 @@ class DifferencesTest {
 
     @AfterEach
     void stopEtcd() {
-        stock.kill();
+        stock.close();
     }
 
     /** @param quotaBytes 0 for the default */
     private void start(int quotaBytes) {
         String name = "team-" + keyspaces++;
-        Ports ports = FreePorts.take();
-        String peer = "http://127.0.0.1:" + ports.peer();
-        List<String> command = List.of(
-                Guide.program("ETCD"),
-                "--data-dir=" + directory.resolve(name),
-                "--listen-client-urls=" + ports.url(),
-                "--advertise-client-urls=" + ports.url(),
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=default=" + peer,
-                "--bcrypt-cost=4",
-                "--quota-backend-bytes=" + quotaBytes);
-        stock = new LocalProcess(
-                name, command, Map.of(), Path.of("target/acceptance-logs/etcd-differences", name + ".txt"));
-        stock.start();
-        etcd = new Server(new HostClient(name), ports.http());
+        stock = new StockEtcd(
+                directory.resolve(name), "etcd-differences/" + name, "--quota-backend-bytes=" + quotaBytes);
+        etcd = new Server(new HostClient(name), stock.port());
         ashlar = new Server(new HostClient(name), cluster.stores().getFirst().etcdPort());
         cluster.await(
                 name,

@@ -68,7 +68,8 @@ final class EtcdService implements AutoCloseable {
         }
     }
 
-    private static void copy(Socket from, Socket to) {
+    /** Copies until either side closes. */
+    static void copy(Socket from, Socket to) {
         try (to) {
             to.setTcpNoDelay(true);
             from.getInputStream().transferTo(to.getOutputStream());

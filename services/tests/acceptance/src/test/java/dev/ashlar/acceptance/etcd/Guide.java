@@ -18,8 +18,13 @@ final class Guide {
 
     /** The block of code that begins with a text. */
     static String block(String beginning) throws IOException {
+        return block("docs/etcd-programs.md", beginning);
+    }
+
+    /** The same in another page. */
+    static String block(String page, String beginning) throws IOException {
         Matcher block = Pattern.compile("```\\w+\n(" + Pattern.quote(beginning) + ".*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(LocalCluster.home().resolve("docs/etcd-programs.md")));
+                .matcher(Files.readString(LocalCluster.home().resolve(page)));
         assertThat(block.find()).as("a block that begins with %s", beginning).isTrue();
         return block.group(1);
     }

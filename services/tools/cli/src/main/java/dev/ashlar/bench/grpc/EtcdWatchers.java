@@ -12,6 +12,7 @@ import dev.ashlar.bench.load.Outcome;
 import dev.ashlar.bench.watch.Deliveries;
 import dev.ashlar.bench.watch.KeyScanner;
 import dev.ashlar.bench.watch.Watchers;
+import dev.ashlar.common.protobuf.ProtoWriter;
 
 /** {@code Watch.Watch}: a stream for each watcher, so many of them on one connection, members in turn. */
 public final class EtcdWatchers implements Watchers {
@@ -29,7 +30,7 @@ public final class EtcdWatchers implements Watchers {
         byte[] end = Arrays.copyOf(prefix, prefix.length);
         end[end.length - 1]++;
         // WatchRequest{create_request{key, range_end}}
-        create = Protobuf.field(1, Protobuf.field(1, prefix), Protobuf.field(2, end));
+        create = ProtoWriter.field(1, ProtoWriter.field(1, prefix), ProtoWriter.field(2, end));
     }
 
     @Override

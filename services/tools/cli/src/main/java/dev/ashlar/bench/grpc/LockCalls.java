@@ -6,6 +6,7 @@ import java.util.Arrays;
 
 import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Payload;
+import dev.ashlar.common.protobuf.ProtoWriter;
 
 /**
  * etcd's recipe for a lock that nobody else wants, call by call as {@code clientv3/concurrency} makes them.
@@ -93,22 +94,22 @@ final class LockCalls implements Calls {
     }
 
     private static byte[] message(int call, byte[] name, long lease) {
-        byte[] prefix = Protobuf.joined(name, ascii("/"));
-        byte[] key = Protobuf.joined(prefix, ascii(Long.toHexString(lease)));
+        byte[] prefix = ProtoWriter.joined(name, ascii("/"));
+        byte[] key = ProtoWriter.joined(prefix, ascii(Long.toHexString(lease)));
         return switch (call) {
-            case GRANT -> Protobuf.joined(Protobuf.number(1, TTL_SECONDS), Protobuf.number(2, lease));
+            case GRANT -> ProtoWriter.joined(ProtoWriter.number(1, TTL_SECONDS), ProtoWriter.number(2, lease));
             case LOCK -> {
-                byte[] put = Protobuf.joined(Protobuf.putKey(key), Protobuf.number(3, lease));
+                byte[] put = ProtoWriter.joined(Protobuf.putKey(key), ProtoWriter.number(3, lease));
                 byte[] owner = oldest(prefix);
-                yield Protobuf.joined(
-                        Protobuf.field(1, TxnCalls.compareCreateRevision(0, key)),
-                        Protobuf.field(2, Protobuf.field(2, put)),
-                        Protobuf.field(2, Protobuf.field(1, owner)),
-                        Protobuf.field(3, Protobuf.field(1, Protobuf.range(key))),
-                        Protobuf.field(3, Protobuf.field(1, owner)));
+                yield ProtoWriter.joined(
+                        ProtoWriter.field(1, TxnCalls.compareCreateRevision(0, key)),
+                        ProtoWriter.field(2, ProtoWriter.field(2, put)),
+                        ProtoWriter.field(2, ProtoWriter.field(1, owner)),
+                        ProtoWriter.field(3, ProtoWriter.field(1, Protobuf.range(key))),
+                        ProtoWriter.field(3, ProtoWriter.field(1, owner)));
             }
-            case UNLOCK -> Protobuf.field(1, key);
-            case REVOKE -> Protobuf.number(1, lease);
+            case UNLOCK -> ProtoWriter.field(1, key);
+            case REVOKE -> ProtoWriter.number(1, lease);
             default -> throw new IllegalArgumentException("no call " + call);
         };
     }
@@ -117,12 +118,12 @@ final class LockCalls implements Calls {
     private static byte[] oldest(byte[] prefix) {
         byte[] end = Arrays.copyOf(prefix, prefix.length);
         end[end.length - 1]++;
-        return Protobuf.joined(
-                Protobuf.field(1, prefix),
-                Protobuf.field(2, end),
-                Protobuf.number(3, 1),
-                Protobuf.number(5, 1),
-                Protobuf.number(6, 2));
+        return ProtoWriter.joined(
+                ProtoWriter.field(1, prefix),
+                ProtoWriter.field(2, end),
+                ProtoWriter.number(3, 1),
+                ProtoWriter.number(5, 1),
+                ProtoWriter.number(6, 2));
     }
 
     private static byte[] ascii(String text) {

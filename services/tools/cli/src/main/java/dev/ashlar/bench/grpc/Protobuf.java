@@ -1,6 +1,6 @@
 package dev.ashlar.bench.grpc;
 
-import java.io.ByteArrayOutputStream;
+import dev.ashlar.common.protobuf.ProtoWriter;
 
 /** The few protobuf messages that a benchmark of etcd sends, encoded by hand. Names are those of etcd's rpc.proto. */
 final class Protobuf {
@@ -13,59 +13,17 @@ final class Protobuf {
 
     /** {@code RangeRequest{key}}: a linearizable read of one key, since {@code serializable} is left false. */
     static byte[] range(byte[] key) {
-        return field(KEY, key);
+        return ProtoWriter.field(KEY, key);
     }
 
     /** The part of {@code PutRequest} that names the key; a {@link #value} follows it. */
     static byte[] putKey(byte[] key) {
-        return field(KEY, key);
+        return ProtoWriter.field(KEY, key);
     }
 
     /** The part of {@code PutRequest} that holds the value. */
     static byte[] value(byte[] value) {
-        return field(VALUE, value);
-    }
-
-    /** Compare's {@code result} and RangeRequest's limits are numbers like this one. */
-    static byte[] number(int field, long value) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(12);
-        varint(out, field << 3 | VARINT);
-        varint(out, value);
-        return out.toByteArray();
-    }
-
-    /** A string, bytes or message. */
-    static byte[] field(int field, byte[]... parts) {
-        byte[] content = joined(parts);
-        ByteArrayOutputStream out = new ByteArrayOutputStream(content.length + 6);
-        out.writeBytes(open(field, content.length));
-        out.writeBytes(content);
-        return out.toByteArray();
-    }
-
-    /** What stands before a string, bytes or message of so many bytes. */
-    static byte[] open(int field, int bytes) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(6);
-        varint(out, field << 3 | LENGTH_DELIMITED);
-        varint(out, bytes);
-        return out.toByteArray();
-    }
-
-    static byte[] joined(byte[]... parts) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(64);
-        for (byte[] part : parts) {
-            out.writeBytes(part);
-        }
-        return out.toByteArray();
-    }
-
-    private static void varint(ByteArrayOutputStream out, long value) {
-        long left = value;
-        while ((left & ~0x7fL) != 0) {
-            out.write((int) (left & 0x7f) | 0x80);
-            left >>>= 7;
-        }
-        out.write((int) left);
+        return ProtoWriter.field(VALUE, value);
     }
 
     /**

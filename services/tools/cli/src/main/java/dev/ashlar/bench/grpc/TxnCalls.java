@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 
 import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Payload;
+import dev.ashlar.common.protobuf.ProtoWriter;
 
 /**
  * {@code KV.Txn}: that the keys of a group exist ({@code CreateRevision > 0}, as etcd's clients say it), then a put of
@@ -29,11 +30,11 @@ final class TxnCalls implements Calls {
         compares = new byte[payload.keyCount()][];
         puts = new byte[payload.keyCount()][];
         for (int i = 0; i < puts.length; i++) {
-            compares[i] = Protobuf.field(COMPARE, exists(payload.key(i)));
+            compares[i] = ProtoWriter.field(COMPARE, exists(payload.key(i)));
             byte[] key = Protobuf.putKey(payload.key(i));
             int putBytes = key.length + values[0].length;
-            byte[] put = Protobuf.open(REQUEST_PUT, putBytes);
-            puts[i] = Protobuf.joined(Protobuf.open(SUCCESS, put.length + putBytes), put, key);
+            byte[] put = ProtoWriter.open(REQUEST_PUT, putBytes);
+            puts[i] = ProtoWriter.joined(ProtoWriter.open(SUCCESS, put.length + putBytes), put, key);
         }
         messageBytes = PREFIX_BYTES + Payload.GROUP * (compares[0].length + puts[0].length + values[0].length);
         Calls.checkSize(messageBytes);
@@ -45,8 +46,11 @@ final class TxnCalls implements Calls {
 
     /** {@code Compare{result, target: CREATE, key, create_revision: 0}}; {@code result} 0 is EQUAL, 1 GREATER. */
     static byte[] compareCreateRevision(int result, byte[] key) {
-        return Protobuf.joined(
-                Protobuf.number(1, result), Protobuf.number(2, 1), Protobuf.field(3, key), Protobuf.number(5, 0));
+        return ProtoWriter.joined(
+                ProtoWriter.number(1, result),
+                ProtoWriter.number(2, 1),
+                ProtoWriter.field(3, key),
+                ProtoWriter.number(5, 0));
     }
 
     @Override

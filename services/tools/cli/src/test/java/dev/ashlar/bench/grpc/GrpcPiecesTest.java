@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.bench.load.Client;
 import dev.ashlar.bench.load.Payload;
+import dev.ashlar.common.protobuf.ProtoWriter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -86,9 +87,9 @@ class GrpcPiecesTest {
 
     @Test
     void numberInAnAnswerIsFoundBehindOtherFields() {
-        byte[] header = Protobuf.field(1, Protobuf.number(2, 1), Protobuf.number(3, Long.MAX_VALUE));
-        byte[] holds = Protobuf.joined(header, Protobuf.number(2, 1), Protobuf.field(3, new byte[200]));
-        byte[] fails = Protobuf.joined(header, Protobuf.field(3, Protobuf.number(2, 1)));
+        byte[] header = ProtoWriter.field(1, ProtoWriter.number(2, 1), ProtoWriter.number(3, Long.MAX_VALUE));
+        byte[] holds = ProtoWriter.joined(header, ProtoWriter.number(2, 1), ProtoWriter.field(3, new byte[200]));
+        byte[] fails = ProtoWriter.joined(header, ProtoWriter.field(3, ProtoWriter.number(2, 1)));
         assertThat(Protobuf.isSet(2, holds, 0, holds.length)).isTrue();
         assertThat(Protobuf.isSet(2, fails, 0, fails.length)).isFalse();
         assertThat(Protobuf.isSet(2, holds, 0, 3)).isFalse();

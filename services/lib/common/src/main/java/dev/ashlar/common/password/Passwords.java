@@ -1,4 +1,4 @@
-package dev.ashlar.etcd.access;
+package dev.ashlar.common.password;
 
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -8,7 +8,7 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /** Passwords as they are stored: {@code ITERATIONS:SALT:HASH}, by PBKDF2. Both methods take some milliseconds. */
-final class Passwords {
+public final class Passwords {
     private static final int ITERATIONS = 20_000;
     private static final int SALT_BYTES = 16;
     private static final int HASH_BITS = 256;
@@ -16,13 +16,13 @@ final class Passwords {
 
     private Passwords() {}
 
-    static String stored(String password) {
+    public static String stored(String password) {
         byte[] salt = new byte[SALT_BYTES];
         new SecureRandom().nextBytes(salt);
         return ITERATIONS + ":" + HEX.formatHex(salt) + ":" + HEX.formatHex(hash(password, salt, ITERATIONS));
     }
 
-    static boolean matches(String password, String stored) {
+    public static boolean matches(String password, String stored) {
         String[] parts = stored.split(":");
         return parts.length == 3
                 && MessageDigest.isEqual(

@@ -1,0 +1,59 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.ByteArrayOutputStream;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+
+import static dev.ashlar.common.protobuf.ProtoWriter.field;
+import static dev.ashlar.common.protobuf.ProtoWriter.flag;
+import static dev.ashlar.common.protobuf.ProtoWriter.joined;
+import static dev.ashlar.common.protobuf.ProtoWriter.number;
+import static dev.ashlar.common.protobuf.ProtoWriter.text;
+
+/**
+ * The users and roles of an etcd. Its API tells no passwords, not even their hashes.
+ *
+ * @param isEnabled whether clients must log in
+ * @param users the roles of each user
+ * @param roles the permissions of each role, as encoded {@code Permission} messages
+ */
+record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, List<byte[]>> roles) {
+    static final String ROOT = "root";
+
+    /** Matches no password. A user with an empty hash could never be given one. */
+    private static final String NO_PASSWORD_YET = "!";
+
+    private static final int TOKEN_KEY_BYTES = 32;
+
+    /** Whether somebody could administer the copy, given the users with a password. */
+    boolean hasAdministrator(Map<String, String> passwords) {
+        return !isEnabled
+                || passwords.keySet().stream()
+                        .anyMatch(user -> users.getOrDefault(user, List.of()).contains(ROOT));
+    }
+
+    /**
+     * The {@code AuthRow} of state.proto.
+     *
+     * @param hashes the stored form of the known passwords
+     */
+    byte[] encoded(Map<String, String> hashes) {
+        ByteArrayOutputStream row = new ByteArrayOutputStream();
+        if (isEnabled) {
+            byte[] tokenKey = new byte[TOKEN_KEY_BYTES];
+            new SecureRandom().nextBytes(tokenKey);
+            row.writeBytes(joined(flag(1, true), number(2, 1), field(3, tokenKey)));
+        }
+        users.forEach((user, granted) -> row.writeBytes(field(
+                4,
+                text(1, user),
+                text(2, hashes.getOrDefault(user, NO_PASSWORD_YET)),
+                joined(granted.stream().map(role -> text(3, role)).toArray(byte[][]::new)))));
+        roles.forEach((role, permissions) -> row.writeBytes(field(
+                5,
+                text(1, role),
+                joined(permissions.stream().map(one -> field(2, one)).toArray(byte[][]::new)))));
+        return row.toByteArray();
+    }
+}

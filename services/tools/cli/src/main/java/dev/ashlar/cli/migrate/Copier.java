@@ -1,0 +1,220 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.backup.file.Progress;
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.migrate.Target.Position;
+import dev.ashlar.cli.output.ValuePreview;
+
+/**
+ * Copies the keys and the changes of an etcd, and compares both sides, with one page in memory.
+ *
+ * <p>No step reads an old revision, which etcd may compact at any time: before each page the copy catches up with the changes,
+ * and the page is read at the revision that it has then. A key of the base revision arrives with its page if it is still
+ * unchanged, and otherwise as the previous version in its first change. Not thread-safe.
+ */
+final class Copier implements AutoCloseable {
+    private static final int WATCH_FAILURES_MAX = 5;
+
+    private final Source source;
+    private final Target target;
+    private final long base;
+    private final PartWriter writer;
+    private byte[] lastKey;
+    private boolean hasAllKeys;
+
+    private Optional<Source.Watch> watch = Optional.empty();
+    /** Changes that the watch repeats first, since it began within a revision. */
+    private int repeated;
+
+    Copier(Source source, Target target, Target.Progress copy) {
+        this.source = source;
+        this.target = target;
+        this.base = copy.base();
+        this.writer = new PartWriter(target, copy);
+        this.lastKey = copy.lastKey();
+    }
+
+    /** Whether the source still has the changes after a position, and the versions that they replaced. */
+    static boolean canContinue(Source source, Position position) throws InterruptedException {
+        return !source.isCompacted(lastWhole(position));
+    }
+
+    private static long lastWhole(Position position) {
+        return position.changes() == 0 ? position.revision() : position.revision() - 1;
+    }
+
+    /** The revision of the source that the copy has. */
+    long revision() {
+        return writer.position().revision();
+    }
+
+    // ---- Changes
+
+    /** Copies all changes that the source has acknowledged so far, and ends with a whole revision. */
+    void catchUp() throws InterruptedException {
+        long goal = source.revision();
+        if (goal < revision()) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "etcd is at revision " + goal + ", below the copy at " + revision()
+                            + ": it was restored, or is another etcd. Discard the copy with --abort.");
+        }
+        for (int failures = 0; revision() < goal || writer.position().changes() > 0; ) {
+            try {
+                add(openWatch().next());
+                failures = 0;
+            } catch (IOException broken) {
+                close();
+                if (++failures == WATCH_FAILURES_MAX) {
+                    throw new CliException(
+                            ExitCode.UNREACHABLE,
+                            "the changes of etcd cannot be read: "
+                                    + ValuePreview.printable(String.valueOf(broken.getMessage())) + ".");
+                }
+            }
+        }
+        writer.flush();
+    }
+
+    private Source.Watch openWatch() throws InterruptedException {
+        if (watch.isEmpty()) {
+            if (!canContinue(source, writer.position())) {
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        "etcd has compacted the changes after revision " + revision()
+                                + " before they were copied, so the next run starts over.");
+            }
+            watch = Optional.of(source.watch(lastWhole(writer.position()) + 1, !hasAllKeys));
+            repeated = writer.position().changes();
+        }
+        return watch.get();
+    }
+
+    private void add(Source.Changes received) throws InterruptedException {
+        for (Source.Change change : received.changes()) {
+            if (repeated > 0) {
+                repeated--;
+                continue;
+            }
+            // A transaction that deletes a key and creates it again tells the same previous version twice.
+            boolean creates = !change.isDeletion() && change.key().version() == 1;
+            Optional<KeyValue> missing = change.previous()
+                    .filter(previous -> !creates && previous.modRevision() <= base)
+                    .filter(previous -> Arrays.compareUnsigned(previous.key(), lastKey) > 0);
+            if (missing.isPresent()) {
+                writer.addReplaced(missing.get());
+            }
+            writer.add(change);
+        }
+        if (received.endsRevision()) {
+            writer.endRevision();
+        }
+    }
+
+    // ---- Keys
+
+    /** Catches up, and reads a page of the source as it is at the revision of the copy. */
+    private Source.Page pageAfter(byte[] last) throws InterruptedException {
+        while (true) {
+            catchUp();
+            Optional<Source.Page> page = source.keysAfter(last, revision());
+            if (page.isPresent()) {
+                return page.get();
+            }
+        }
+    }
+
+    /** Copies the keys that the target lacks. */
+    void copyKeys(Progress progress) throws InterruptedException {
+        while (!hasAllKeys) {
+            Source.Page page = pageAfter(lastKey);
+            for (KeyValue key : page.keys()) {
+                if (key.modRevision() <= base) {
+                    writer.addNext(key);
+                }
+                lastKey = key.key();
+                progress.add(1, key.bytes());
+            }
+            writer.flush();
+            hasAllKeys = page.isLast();
+        }
+        close(); // The next watch needs no previous versions.
+        progress.done();
+    }
+
+    /** Compares every key of both sides, and fails at the first difference. */
+    void compare(Progress progress) throws InterruptedException {
+        byte[] last = {};
+        for (boolean isLast = false; !isLast; ) {
+            Source.Page page = pageAfter(last);
+            Deque<KeyValue> copied = new ArrayDeque<>();
+            for (KeyValue key : page.keys()) {
+                if (copied.isEmpty()) {
+                    copied = copiedAfter(last);
+                }
+                compare(key, Optional.ofNullable(copied.poll()));
+                last = key.key();
+                progress.add(1, key.bytes());
+            }
+            isLast = page.isLast();
+        }
+        Optional<KeyValue> extra = Optional.ofNullable(copiedAfter(last).peek());
+        if (extra.isPresent()) {
+            throw differs(extra.get(), "is in the copy, but not in etcd");
+        }
+        progress.done();
+    }
+
+    private Deque<KeyValue> copiedAfter(byte[] last) throws InterruptedException {
+        Target.Page page = target.keysAfter(last);
+        if (!page.position().equals(writer.position())) {
+            throw PartWriter.overtaken(target);
+        }
+        return new ArrayDeque<>(page.keys());
+    }
+
+    private void compare(KeyValue original, Optional<KeyValue> copy) {
+        int order = copy.map(key -> Arrays.compareUnsigned(original.key(), key.key()))
+                .orElse(-1);
+        if (order < 0) {
+            throw differs(original, "is missing in the copy");
+        }
+        if (order > 0) {
+            throw differs(copy.orElseThrow(), "is in the copy, but not in etcd");
+        }
+        Optional<String> field = original.difference(copy.orElseThrow());
+        if (field.isPresent()) {
+            throw differs(original, "has another " + field.get() + " in the copy");
+        }
+    }
+
+    private CliException differs(KeyValue key, String how) {
+        return new CliException(
+                ExitCode.REFUSED,
+                "the two sides differ at revision " + revision() + ": the key " + key.name() + " " + how
+                        + ". Discard the copy with --abort, and migrate again.");
+    }
+
+    /** Writes leases, as the time to live in seconds for each ID. They start at the cutover. */
+    void copyLeases(Map<Long, Long> leases) throws InterruptedException {
+        for (Map.Entry<Long, Long> lease : leases.entrySet()) {
+            writer.addLease(lease.getKey(), lease.getValue());
+        }
+        writer.flush();
+    }
+
+    /** Ends the watch. The next {@link #catchUp} opens another one. */
+    @Override
+    public void close() {
+        watch.ifPresent(Source.Watch::close);
+        watch = Optional.empty();
+    }
+}

@@ -1,0 +1,310 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.migrate.Grpc.StatusException;
+import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.common.protobuf.ProtoReader;
+
+import static dev.ashlar.common.protobuf.ProtoWriter.field;
+import static dev.ashlar.common.protobuf.ProtoWriter.flag;
+import static dev.ashlar.common.protobuf.ProtoWriter.joined;
+import static dev.ashlar.common.protobuf.ProtoWriter.number;
+import static dev.ashlar.common.protobuf.ProtoWriter.text;
+
+/**
+ * An etcd 3.4 or later, by its gRPC API. Every call only reads, so it is retried until the timeout. The field numbers are those of
+ * etcd.proto.
+ */
+final class EtcdSource implements Source {
+    private static final byte[] ZERO = {0};
+    private static final long RETRY_MS = 250;
+
+    /** A range is limited by its number of keys alone, so that number follows the size of the pages before it. */
+    private static final int PAGE_BYTES = 4 << 20;
+
+    private static final int PAGE_KEYS_MAX = 8_192;
+
+    private final SourceOptions options;
+    private final Grpc grpc;
+    private String token = "";
+    private boolean needsLogin;
+    /** Until the first response, a failure is probably a wrong option, and is not retried. */
+    private boolean wasReached;
+
+    private int pageKeys = 8;
+
+    EtcdSource(SourceOptions options) {
+        this.options = options;
+        this.needsLogin = !options.user().isEmpty();
+        this.grpc = new Grpc(
+                options.url(),
+                ClientTls.of(options.caFile(), options.certificateFile(), options.keyFile()),
+                options.timeout());
+    }
+
+    @Override
+    public long clusterId() throws InterruptedException {
+        return retried(() -> header(0).number(1));
+    }
+
+    @Override
+    public long revision() throws InterruptedException {
+        return retried(() -> header(0).number(3));
+    }
+
+    @Override
+    public boolean isCompacted(long revision) throws InterruptedException {
+        return retried(() -> unlessCompacted(() -> header(revision)).isEmpty());
+    }
+
+    /** The header of the cheapest range: the count of one key. */
+    private ProtoReader header(long revision) throws IOException {
+        return call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))
+                .message(1);
+    }
+
+    @Override
+    public Optional<Page> keysAfter(byte[] last, long revision) throws InterruptedException {
+        return retried(() -> unlessCompacted(() -> page(last, revision)));
+    }
+
+    private Page page(byte[] last, long revision) throws IOException {
+        ProtoReader response;
+        try {
+            response = call("KV/Range", field(1, last, ZERO), field(2, ZERO), number(3, pageKeys), number(4, revision));
+        } catch (IOException failed) {
+            boolean isTooLarge =
+                    failed instanceof Grpc.TooLargeException || is(failed, StatusException.RESOURCE_EXHAUSTED);
+            if (!isTooLarge || pageKeys == 1) {
+                throw failed;
+            }
+            pageKeys = Math.max(1, pageKeys / 8);
+            return page(last, revision);
+        }
+        List<KeyValue> keys = new ArrayList<>();
+        long bytes = 1;
+        for (ProtoReader key : response.messages(2)) {
+            keys.add(KeyValue.read(key));
+            bytes += keys.getLast().bytes();
+        }
+        if (response.flag(3)) {
+            pageKeys = Math.clamp((long) PAGE_BYTES * keys.size() / bytes, 1, Math.min(2 * pageKeys, PAGE_KEYS_MAX));
+        }
+        return new Page(keys, !response.flag(3));
+    }
+
+    @Override
+    public Watch watch(long fromRevision, boolean withPrevious) {
+        byte[] create =
+                field(1, field(1, ZERO), field(2, ZERO), number(3, fromRevision), flag(6, withPrevious), flag(8, true));
+        Grpc.Stream responses = grpc.stream("etcdserverpb.Watch/Watch", token, create);
+        return new Watch() {
+            @Override
+            public Changes next() throws IOException {
+                while (true) {
+                    Changes found = changes(responses.next().orElseThrow(() -> new IOException("the watch has ended")));
+                    if (!found.changes().isEmpty()) {
+                        return found;
+                    }
+                }
+            }
+
+            @Override
+            public void close() {
+                responses.close();
+            }
+        };
+    }
+
+    private static Changes changes(ProtoReader response) throws IOException {
+        if (response.flag(4) || response.flag(5)) {
+            throw new IOException(
+                    "etcd has canceled the watch: " + (response.flag(5) ? "compacted" : response.text(6)));
+        }
+        List<Change> changes = new ArrayList<>();
+        for (ProtoReader event : response.messages(11)) {
+            KeyValue previous = KeyValue.read(event.message(3));
+            changes.add(new Change(
+                    event.flag(1),
+                    KeyValue.read(event.message(2)),
+                    Optional.of(previous).filter(key -> key.version() > 0)));
+        }
+        return new Changes(changes, !response.flag(7));
+    }
+
+    @Override
+    public List<Long> leases() throws InterruptedException {
+        return retried(() -> {
+            List<Long> ids = new ArrayList<>();
+            for (ProtoReader lease : call("Lease/LeaseLeases").messages(2)) {
+                ids.add(lease.number(1));
+            }
+            return ids;
+        });
+    }
+
+    @Override
+    public OptionalLong grantedTtlS(long lease) throws InterruptedException {
+        long ttlS =
+                retried(() -> call("Lease/LeaseTimeToLive", number(1, lease)).number(4));
+        return ttlS > 0 ? OptionalLong.of(ttlS) : OptionalLong.empty();
+    }
+
+    @Override
+    public Accounts accounts() throws InterruptedException {
+        return retried(() -> {
+            Map<String, List<String>> users = new LinkedHashMap<>();
+            for (String user : call("Auth/UserList").texts(2)) {
+                users.put(user, call("Auth/UserGet", text(1, user)).texts(2));
+            }
+            Map<String, List<byte[]>> roles = new LinkedHashMap<>();
+            for (String role : call("Auth/RoleList").texts(2)) {
+                roles.put(
+                        role,
+                        call("Auth/RoleGet", text(1, role)).messages(2).stream()
+                                .map(ProtoReader::bytes)
+                                .toList());
+            }
+            return new Accounts(users.containsKey(Accounts.ROOT) && isAuthEnabled(), users, roles);
+        });
+    }
+
+    private boolean isAuthEnabled() throws IOException {
+        try {
+            return call("Auth/AuthStatus").flag(2);
+        } catch (StatusException failed) {
+            if (failed.code() != StatusException.UNIMPLEMENTED) {
+                throw failed;
+            }
+        }
+        // etcd 3.4 tells it only by the reason for which it refuses a login.
+        try {
+            return login("", "").isPresent();
+        } catch (StatusException refused) {
+            if (says(refused, "authentication failed")) {
+                return true;
+            }
+            throw refused;
+        }
+    }
+
+    /** The token; empty if authentication is not enabled. */
+    private Optional<String> login(String user, String password) throws IOException {
+        try {
+            return Optional.of(grpc.call("etcdserverpb.Auth/Authenticate", "", joined(text(1, user), text(2, password)))
+                    .text(2));
+        } catch (StatusException refused) {
+            if (says(refused, "authentication is not enabled")) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    // ---- Calls and their failures
+
+    private interface Calls<T> {
+        T run() throws IOException;
+    }
+
+    private ProtoReader call(String method, byte[]... fields) throws IOException {
+        if (needsLogin) {
+            token = login(options.user(), options.password()).orElse("");
+            needsLogin = false;
+        }
+        ProtoReader response = grpc.call("etcdserverpb." + method, token, joined(fields));
+        wasReached = true;
+        return response;
+    }
+
+    private static <T> Optional<T> unlessCompacted(Calls<T> calls) throws IOException {
+        try {
+            return Optional.of(calls.run());
+        } catch (StatusException refused) {
+            if (says(refused, "has been compacted")) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    private <T> T retried(Calls<T> calls) throws InterruptedException {
+        long start = System.nanoTime();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return calls.run();
+            } catch (IOException failed) {
+                boolean hasExpired = !token.isEmpty()
+                        && (is(failed, StatusException.UNAUTHENTICATED)
+                                || says(failed, "revision of auth store is old"));
+                needsLogin |= hasExpired;
+                boolean hasTime = attempt == 1
+                        || System.nanoTime() - start < options.timeout().toNanos();
+                if (!hasTime || !(hasExpired || (wasReached && isTransient(failed)))) {
+                    throw explained(failed);
+                }
+                Thread.sleep(RETRY_MS);
+            }
+        }
+    }
+
+    private static boolean isTransient(IOException failed) {
+        return failed instanceof StatusException
+                ? is(failed, StatusException.UNAVAILABLE)
+                        || is(failed, StatusException.DEADLINE_EXCEEDED)
+                        || says(failed, "too many requests")
+                : !(failed instanceof Grpc.TooLargeException);
+    }
+
+    private static boolean is(IOException failed, int code) {
+        return failed instanceof StatusException status && status.code() == code;
+    }
+
+    /** etcd's clients tell its errors apart by their texts. */
+    private static boolean says(IOException failed, String words) {
+        return String.valueOf(failed.getMessage()).contains(words);
+    }
+
+    private CliException explained(IOException failed) {
+        String why =
+                ValuePreview.printable(Objects.requireNonNullElse(failed.getMessage(), "the connection has ended"));
+        return new CliException(
+                isTransient(failed) ? ExitCode.UNREACHABLE : ExitCode.REFUSED,
+                "the etcd at " + options.url() + " cannot be read: " + why + "." + advice(failed));
+    }
+
+    private String advice(IOException failed) {
+        if (is(failed, StatusException.PERMISSION_DENIED) || says(failed, "user name is empty")) {
+            return " Log in as a user with the role root, by --from-user or --from-cert.";
+        }
+        if (says(failed, "PKIX")) {
+            return " Give its CA certificate with --from-cacert.";
+        }
+        if (wasReached || failed instanceof StatusException) {
+            return "";
+        }
+        if (failed instanceof ConnectException || failed instanceof UnknownHostException) {
+            return " --from takes the client URL of a member.";
+        }
+        return options.url().getScheme().equals("https")
+                ? " If it requires a client certificate, give --from-cert and --from-key. Without TLS, write http://."
+                : " If it uses TLS, write https://.";
+    }
+
+    @Override
+    public void close() {
+        grpc.close();
+    }
+}

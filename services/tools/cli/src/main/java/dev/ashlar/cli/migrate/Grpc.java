@@ -1,0 +1,192 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+import okhttp3.Call;
+import okhttp3.ConnectionPool;
+import okhttp3.Headers;
+import okhttp3.MediaType;
+import okhttp3.OkHttpClient;
+import okhttp3.Protocol;
+import okhttp3.Request;
+import okhttp3.RequestBody;
+import okhttp3.Response;
+import okio.BufferedSource;
+
+import dev.ashlar.common.protobuf.ProtoReader;
+
+/** A gRPC client for calls with one request, and one response or a stream of them. Not thread-safe. */
+final class Grpc implements AutoCloseable {
+    /** Limit for the response to a call. The caller can ask for fewer keys. */
+    private static final int RESPONSE_BYTES_MAX = 16 << 20;
+    /** Limit for a message of a stream. The fragments of a watch are as large as etcd's {@code --max-request-bytes}. */
+    private static final int STREAMED_BYTES_MAX = 48 << 20;
+
+    private static final int PREFIX_BYTES = 5;
+    private static final MediaType TYPE = MediaType.get("application/grpc");
+    /** Keeps a silent stream open through load balancers. etcd closes a connection that pings more often than every 5 s. */
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(20);
+
+    /** The server has ended a call with an error. */
+    static final class StatusException extends IOException {
+        static final int UNKNOWN = 2;
+        static final int DEADLINE_EXCEEDED = 4;
+        static final int PERMISSION_DENIED = 7;
+        static final int RESOURCE_EXHAUSTED = 8;
+        static final int UNIMPLEMENTED = 12;
+        static final int UNAVAILABLE = 14;
+        static final int UNAUTHENTICATED = 16;
+
+        private static final long serialVersionUID = 1;
+
+        private final int code;
+
+        StatusException(int code, String message) {
+            super(message);
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
+    }
+
+    /** A response exceeds its limit. */
+    static final class TooLargeException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        TooLargeException(int bytesMax) {
+            super("a response exceeds " + (bytesMax >> 20) + " MiB");
+        }
+    }
+
+    private final URI server;
+    private final OkHttpClient calls;
+    /** Has a connection of its own, so that unread messages of a stream never use up the flow control window of the calls. */
+    private final OkHttpClient streams;
+
+    /** @param timeout for connecting, and for each wait for data */
+    Grpc(URI server, ClientTls tls, Duration timeout) {
+        OkHttpClient.Builder client = new OkHttpClient.Builder()
+                .proxy(Proxy.NO_PROXY)
+                .followRedirects(false)
+                .connectTimeout(timeout)
+                .readTimeout(timeout)
+                .writeTimeout(timeout);
+        if (server.getScheme().equals("https")) {
+            client.sslSocketFactory(tls.context().getSocketFactory(), tls.trust());
+        } else {
+            client.protocols(List.of(Protocol.H2_PRIOR_KNOWLEDGE));
+        }
+        this.server = server;
+        this.calls = client.build();
+        this.streams = client.connectionPool(new ConnectionPool())
+                .pingInterval(PING_INTERVAL)
+                .build();
+    }
+
+    /**
+     * @param method such as {@code etcdserverpb.KV/Range}
+     * @param token of etcd's login; empty for none
+     */
+    ProtoReader call(String method, String token, byte[] request) throws IOException {
+        try (Stream responses = new Stream(calls.newCall(request(method, token, request)), RESPONSE_BYTES_MAX)) {
+            ProtoReader response = responses.next().orElseThrow(() -> new IOException("the response is missing"));
+            if (responses.next().isPresent()) {
+                throw new IOException("there is more than one response");
+            }
+            return response;
+        }
+    }
+
+    /** The request is sent with the first {@link Stream#next}. */
+    Stream stream(String method, String token, byte[] request) {
+        return new Stream(streams.newCall(request(method, token, request)), STREAMED_BYTES_MAX);
+    }
+
+    private Request request(String method, String token, byte[] message) {
+        byte[] body = ByteBuffer.allocate(PREFIX_BYTES + message.length)
+                .put((byte) 0)
+                .putInt(message.length)
+                .put(message)
+                .array();
+        Request.Builder request = new Request.Builder()
+                .url(server + "/" + method)
+                .header("te", "trailers")
+                .header("accept-encoding", "identity")
+                // A member that has lost its leader then fails the call, instead of staying silent.
+                .header("hasleader", "true")
+                .post(RequestBody.create(body, TYPE));
+        return (token.isEmpty() ? request : request.header("token", token)).build();
+    }
+
+    @Override
+    public void close() {
+        calls.connectionPool().evictAll();
+        streams.connectionPool().evictAll();
+    }
+
+    /** The responses of one call. */
+    static final class Stream implements AutoCloseable {
+        private final Call call;
+        private final int bytesMax;
+        private Optional<Response> response = Optional.empty();
+
+        private Stream(Call call, int bytesMax) {
+            this.bytesMax = bytesMax;
+            this.call = call;
+        }
+
+        /** Waits for the next response; empty when the call has ended without an error. */
+        Optional<ProtoReader> next() throws IOException {
+            if (response.isEmpty()) {
+                response = Optional.of(call.execute());
+                if (!response.get().header("content-type", "").startsWith("application/grpc")) {
+                    throw new StatusException(
+                            response.get().code() >= 502 ? StatusException.UNAVAILABLE : StatusException.UNKNOWN,
+                            "HTTP status " + response.get().code() + ", and no gRPC");
+                }
+            }
+            BufferedSource body = response.get().body().source();
+            if (body.exhausted()) {
+                // An error without messages has no trailers.
+                Headers headers = response.get().headers();
+                checkStatus(headers.get("grpc-status") == null ? response.get().trailers() : headers);
+                return Optional.empty();
+            }
+            body.skip(1); // The flag for compression, which the request has not offered.
+            long length = Integer.toUnsignedLong(body.readInt());
+            if (length > bytesMax) {
+                throw new TooLargeException(bytesMax);
+            }
+            return Optional.of(new ProtoReader(body.readByteArray(length)));
+        }
+
+        private static void checkStatus(Headers trailers) throws IOException {
+            String status = trailers.get("grpc-status");
+            if (status == null || !status.matches("\\d{1,2}")) {
+                throw new IOException("the response has no gRPC status");
+            }
+            if (!status.equals("0")) {
+                String message = Optional.ofNullable(trailers.get("grpc-message"))
+                        .orElse("gRPC status " + status)
+                        .replaceAll("%(?!\\p{XDigit}{2})", "%25")
+                        .replace("+", "%2B");
+                throw new StatusException(Integer.parseInt(status), URLDecoder.decode(message, StandardCharsets.UTF_8));
+            }
+        }
+
+        @Override
+        public void close() {
+            response.ifPresent(Response::close);
+        }
+    }
+}

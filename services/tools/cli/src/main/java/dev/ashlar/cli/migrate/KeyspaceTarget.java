@@ -1,0 +1,161 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.protobuf.ProtoReader;
+
+import static dev.ashlar.common.protobuf.ProtoWriter.field;
+import static dev.ashlar.common.protobuf.ProtoWriter.flag;
+import static dev.ashlar.common.protobuf.ProtoWriter.joined;
+import static dev.ashlar.common.protobuf.ProtoWriter.number;
+
+/** A keyspace behind {@code POST /v1/keyspaces/{name}/copy}. The field numbers are those of state.proto. */
+final class KeyspaceTarget implements Target {
+    /** In the order of their numbers. */
+    private enum Kind {
+        STATUS,
+        BEGIN,
+        WRITE,
+        READ,
+        CUTOVER,
+        DISCARD
+    }
+
+    private static final Position NOWHERE = new Position(0, 0);
+
+    private final ApiClient stores;
+    private final String name;
+    private final String path;
+
+    KeyspaceTarget(ApiClient stores, String name) {
+        this.stores = stores;
+        this.name = name;
+        this.path = "/v1/keyspaces/" + Paths.encoded(name);
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public Status status(long source) throws InterruptedException {
+        Answer response = stores.send(step(Kind.STATUS, source, NOWHERE));
+        if (Problem.isNotFound(response)) {
+            return new Status(State.MISSING, new Progress(0, 0, NOWHERE, new byte[0]), 1, 0, 0);
+        }
+        if (response.status() == 404) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    response.from() + " is no store, or runs a release without migrations; nothing was changed. Upgrade"
+                            + " the cluster, and run `ashlar finalize`.");
+        }
+        if (!response.ok()) {
+            throw Problem.of(response);
+        }
+        return status(response);
+    }
+
+    @Override
+    public void create() throws InterruptedException {
+        stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
+    }
+
+    @Override
+    public Status begin(long source, long base) throws InterruptedException {
+        return status(stores.ask(step(Kind.BEGIN, source, new Position(base, 0))));
+    }
+
+    @Override
+    public Status write(long source, Position at, Part part) throws InterruptedException {
+        ByteArrayOutputStream rows = new ByteArrayOutputStream();
+        part.keys().forEach(key -> rows.writeBytes(field(4, key.encoded())));
+        part.changes()
+                .forEach(change -> rows.writeBytes(field(
+                        6, flag(1, change.isDeletion()), field(2, change.key().encoded()))));
+        part.leases().forEach((id, ttlS) -> rows.writeBytes(field(8, number(1, id), number(2, ttlS))));
+        return status(stores.ask(step(
+                Kind.WRITE, source, at, rows.toByteArray(), flag(5, part.advances()), flag(7, part.endsRevision()))));
+    }
+
+    @Override
+    public Page keysAfter(byte[] last) throws InterruptedException {
+        Answer response = stores.ask(step(Kind.READ, 0, NOWHERE, field(10, last)));
+        try {
+            ProtoReader status = new ProtoReader(response.body());
+            List<KeyValue> keys = new ArrayList<>();
+            for (ProtoReader key : status.messages(7)) {
+                keys.add(KeyValue.read(key));
+            }
+            return new Page(progress(status.message(3)).position(), keys);
+        } catch (IOException malformed) {
+            throw notUnderstood(response);
+        }
+    }
+
+    @Override
+    public Status cutOver(long source, Position at, byte[] auth) throws InterruptedException {
+        return status(stores.ask(step(Kind.CUTOVER, source, at, field(9, auth))));
+    }
+
+    @Override
+    public Status discard(Progress copy) throws InterruptedException {
+        return status(stores.ask(step(Kind.DISCARD, copy.source(), new Position(copy.base(), 0))));
+    }
+
+    private Call step(Kind kind, long source, Position position, byte[]... more) {
+        @SuppressWarnings("EnumOrdinal") // The number in the message.
+        byte[] body = joined(
+                number(1, kind.ordinal()),
+                number(2, source),
+                field(3, number(1, position.revision()), number(2, position.changes())),
+                joined(more));
+        return new Call("POST", path + "/copy", Map.of("Content-Type", "application/octet-stream"), Optional.of(body));
+    }
+
+    @SuppressWarnings("EnumOrdinal") // The number in the message.
+    private static Status status(Answer response) {
+        try {
+            ProtoReader status = new ProtoReader(response.body());
+            long state = status.number(2);
+            if (state < 0 || state >= State.MISSING.ordinal()) {
+                throw notUnderstood(response);
+            }
+            return new Status(
+                    State.values()[(int) state],
+                    progress(status.message(3)),
+                    status.number(4),
+                    status.number(5),
+                    status.number(6));
+        } catch (IOException malformed) {
+            throw notUnderstood(response);
+        }
+    }
+
+    private static Progress progress(ProtoReader progress) throws IOException {
+        ProtoReader position = progress.message(3);
+        return new Progress(
+                progress.number(1),
+                progress.number(2),
+                new Position(position.number(1), (int) position.number(2)),
+                progress.bytes(4));
+    }
+
+    private static CliException notUnderstood(Answer response) {
+        return new CliException(
+                ExitCode.REFUSED,
+                "the response of " + response.from() + " is not understood. Is it a store of Ashlar?");
+    }
+}

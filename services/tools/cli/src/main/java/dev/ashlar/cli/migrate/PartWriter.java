@@ -1,0 +1,141 @@
+package dev.ashlar.cli.migrate;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.ExitCode;
+import dev.ashlar.cli.migrate.Target.Position;
+import dev.ashlar.cli.output.Size;
+
+/** Batches keys, changes and leases into requests to the target, and knows the position of the copy. Not thread-safe. */
+final class PartWriter {
+    /** Limit for a key with its value: that of a request to etcd's API. */
+    private static final int KEY_BYTES_MAX = 3 << 19;
+
+    /** Limits for a request, unless it has one row. Each request is one log entry, for which all shards of a store wait. */
+    private static final int PART_BYTES = 768 << 10;
+
+    private static final int PART_ROWS = 2_000;
+    private static final int ROW_OVERHEAD_BYTES = 64;
+
+    private final Target target;
+    private final long source;
+    private final List<KeyValue> keys = new ArrayList<>();
+    private final List<Source.Change> changes = new ArrayList<>();
+    private final Map<Long, Long> leases = new HashMap<>();
+    private long bytes;
+    private boolean advances;
+    private Position written;
+    private Position position;
+
+    PartWriter(Target target, Target.Progress copy) {
+        this.target = target;
+        this.source = copy.source();
+        this.written = copy.position();
+        this.position = written;
+    }
+
+    /** The position after all that was added. */
+    Position position() {
+        return position;
+    }
+
+    /** Adds the next key in the order of the keys. A {@link #flush} must separate such keys from changes. */
+    void addNext(KeyValue key) throws InterruptedException {
+        addReplaced(key);
+        advances = true;
+    }
+
+    /** Adds a key out of order, since a change of it follows. */
+    void addReplaced(KeyValue key) throws InterruptedException {
+        makeRoom(checked(key));
+        keys.add(key);
+    }
+
+    void add(Source.Change change) throws InterruptedException {
+        makeRoom(checked(change.key()));
+        changes.add(change);
+        long revision = change.key().modRevision();
+        position = new Position(revision, revision == position.revision() ? position.changes() + 1 : 1);
+    }
+
+    /** Records that the revision of the last change has no further ones. */
+    void endRevision() {
+        position = new Position(position.revision(), 0);
+    }
+
+    void addLease(long id, long ttlS) throws InterruptedException {
+        makeRoom(0);
+        leases.put(id, ttlS);
+    }
+
+    /** Returns the size of a key that Ashlar can store. */
+    static int checked(KeyValue key) {
+        if (key.bytes() > KEY_BYTES_MAX) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "the key " + key.name() + " has " + Size.of(key.bytes()) + " with its value, and Ashlar's limit is "
+                            + Size.of(KEY_BYTES_MAX)
+                            + ". Delete or split it in etcd, and discard any copy with --abort.");
+        }
+        return key.bytes();
+    }
+
+    private int rows() {
+        return keys.size() + changes.size() + leases.size();
+    }
+
+    private void makeRoom(int more) throws InterruptedException {
+        if (rows() == PART_ROWS || bytes + more > PART_BYTES) {
+            flush();
+        }
+        bytes += more + ROW_OVERHEAD_BYTES;
+    }
+
+    void flush() throws InterruptedException {
+        if (rows() == 0 && position.equals(written)) {
+            return;
+        }
+        Target.Status status = target.write(
+                source,
+                written,
+                new Target.Part(
+                        List.copyOf(keys),
+                        advances,
+                        List.copyOf(changes),
+                        position.changes() == 0,
+                        Map.copyOf(leases)));
+        if (status.state() != Target.State.COPYING
+                || !status.progress().position().equals(position)) {
+            throw overtaken(target);
+        }
+        checkQuota(target, status.bytes(), status.quotaBytes());
+        keys.clear();
+        changes.clear();
+        leases.clear();
+        bytes = 0;
+        advances = false;
+        written = position;
+    }
+
+    /** A full keyspace would refuse the writes of its clients right after the cutover. */
+    static void checkQuota(Target target, long bytes, long quotaBytes) {
+        if (quotaBytes > 0 && bytes >= quotaBytes) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "the data exceeds the quota of the keyspace " + target.name() + ", " + Size.of(quotaBytes)
+                            + ". Raise the quota, and repeat the command.");
+        }
+    }
+
+    /** The copy is not where this process has left it. */
+    static CliException overtaken(Target target) {
+        return new CliException(
+                ExitCode.REFUSED,
+                "somebody else has changed the copy in the keyspace " + target.name()
+                        + ". Run one `ashlar migrate` at a time.");
+    }
+}

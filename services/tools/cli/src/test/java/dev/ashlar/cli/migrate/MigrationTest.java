@@ -1,0 +1,260 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import dev.ashlar.cli.CliException;
+import dev.ashlar.cli.Terminal;
+import dev.ashlar.cli.migrate.Target.State;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class MigrationTest {
+    private final FakeEtcd etcd = new FakeEtcd();
+    private final FakeKeyspace keyspace = new FakeKeyspace();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private Map<String, String> passwords = Map.of();
+
+    @BeforeEach
+    void fill() {
+        IntStream.range(10, 30).forEach(key -> etcd.txn("k" + key));
+    }
+
+    private Migration migration(String input, boolean interactive) {
+        PrintStream out = new PrintStream(err, true, UTF_8);
+        Terminal terminal =
+                new Terminal(new ByteArrayInputStream(input.getBytes(UTF_8)), out, out, Map.of(), interactive);
+        return new Migration(etcd, keyspace, passwords, terminal, Duration.ZERO);
+    }
+
+    private Migration.Result migrate() throws InterruptedException {
+        return migration("", false).run(false);
+    }
+
+    /** Copies and compares, but does not confirm the cutover. */
+    private void copyOnly() {
+        assertThatThrownBy(() -> migration("\n", false).run(true)).hasMessageContaining("input has ended");
+    }
+
+    private void assertMigrated(Migration.Result result) {
+        assertThat(keyspace.state).isEqualTo(State.CUT_OVER);
+        assertThat(result.revision()).isEqualTo(etcd.revision);
+        assertThat(keyspace.keys).usingRecursiveComparison().isEqualTo(etcd.keys);
+    }
+
+    static IntStream seeds() {
+        return IntStream.range(0, 20);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void theCopySurvivesWritesCompactionsBrokenWatchesAndInterruptions(int seed) throws InterruptedException {
+        Random random = new Random(seed);
+        etcd.responsesPerWatch = 4;
+        etcd.others = () -> {
+            String again = "k" + random.nextInt(10, 30);
+            etcd.txn(
+                    "k" + random.nextInt(30, 35),
+                    "-" + again,
+                    random.nextBoolean() ? again : "-k" + random.nextInt(10, 30));
+            etcd.txn("k" + random.nextInt(10, 30));
+            if (keyspace.state == State.COPYING) {
+                etcd.compacted = keyspace.progress.position().revision() - 1;
+            }
+        };
+        for (int i = 0; i < 3; i++) {
+            keyspace.writesLeft = random.nextInt(5);
+            assertThatThrownBy(this::migrate).hasMessage("interrupted");
+        }
+        long base = keyspace.progress.base();
+        assertThatThrownBy(this::migrate).hasMessageContaining("there was no cutover");
+        assertThat(keyspace.state).isEqualTo(State.COPYING);
+        etcd.others = () -> {};
+        etcd.leases.put(5L, 60L);
+
+        assertMigrated(migrate());
+        assertThat(keyspace.progress.base()).isEqualTo(base);
+        assertThat(keyspace.leases).isEqualTo(etcd.leases);
+    }
+
+    @Test
+    void aRevisionLargerThanARequestContinuesInItsMiddle() throws InterruptedException {
+        copyOnly();
+        etcd.txn(IntStream.range(0, 2_100).mapToObj(key -> "many" + key).toArray(String[]::new));
+        keyspace.writesLeft = 0;
+        assertThatThrownBy(this::migrate).hasMessage("interrupted");
+        assertThat(keyspace.progress.position().changes()).isEqualTo(2_000);
+
+        try (Copier copier = new Copier(etcd, keyspace, keyspace.progress)) {
+            copier.catchUp();
+        }
+
+        assertThat(keyspace.progress.position()).isEqualTo(new Target.Position(etcd.revision, 0));
+        assertThat(keyspace.keys.keySet()).isEqualTo(etcd.keys.keySet());
+    }
+
+    @Test
+    void aCopyWhoseChangesAreCompactedStartsOver() throws InterruptedException {
+        copyOnly();
+        etcd.txn("-k10");
+        etcd.txn("k11");
+        etcd.compacted = etcd.revision;
+
+        assertMigrated(migrate());
+        assertThat(err.toString(UTF_8)).contains("starting over");
+    }
+
+    @Test
+    void thePauseReadsNoPageOfKeys() throws InterruptedException {
+        int[] pagesWhenReady = {0};
+        etcd.others = () -> {
+            if (pagesWhenReady[0] == 0 && err.toString(UTF_8).contains("ready:")) {
+                pagesWhenReady[0] = etcd.pagesRead;
+                etcd.txn("last");
+            }
+        };
+
+        assertMigrated(migration("cutover\n", false).run(true));
+        assertThat(etcd.pagesRead).isPositive().isEqualTo(pagesWhenReady[0]);
+    }
+
+    @Test
+    void aPersonIsAskedAgainWhileTheSourceMoves() throws InterruptedException {
+        etcd.others = () -> {
+            if (!err.toString(UTF_8).contains("there was no cutover")) {
+                etcd.txn("busy");
+            }
+        };
+
+        assertMigrated(migration("cutover\ncutover\n", true).run(true));
+    }
+
+    @Test
+    void aChangeAfterTheCutoverFailsTheNextRun() throws InterruptedException {
+        long revision = migrate().revision();
+        assertThat(migrate().pause()).isEmpty();
+
+        etcd.txn("late");
+
+        assertThatThrownBy(this::migrate).hasMessageContaining("--rev " + (revision + 1));
+    }
+
+    static Stream<Arguments> differences() {
+        return Stream.of(
+                planted(
+                        "another value",
+                        k -> new KeyValue(k.key(), k.createRevision(), k.modRevision(), 1, new byte[8], 0)),
+                planted("another revision", k -> new KeyValue(k.key(), 1, k.modRevision(), 1, k.value(), 0)),
+                planted("another revision", k -> new KeyValue(k.key(), k.createRevision(), 1, 1, k.value(), 0)),
+                planted(
+                        "another version",
+                        k -> new KeyValue(k.key(), k.createRevision(), k.modRevision(), 2, k.value(), 0)),
+                planted(
+                        "another lease",
+                        k -> new KeyValue(k.key(), k.createRevision(), k.modRevision(), 1, k.value(), 9)),
+                planted("is missing in the copy", k -> null));
+    }
+
+    private static Arguments planted(String words, UnaryOperator<KeyValue> change) {
+        return Arguments.of(words, change);
+    }
+
+    @ParameterizedTest
+    @MethodSource("differences")
+    void aDifferenceInAnyKeyStopsTheMigration(String words, UnaryOperator<KeyValue> change) {
+        copyOnly();
+        for (String name : etcd.keys.keySet()) {
+            keyspace.keys.compute(name, (same, key) -> change.apply(key));
+
+            assertThatThrownBy(this::migrate)
+                    .hasMessageContaining("the key " + name)
+                    .hasMessageContaining(words);
+
+            keyspace.keys.put(name, etcd.keys.get(name));
+        }
+        assertThat(keyspace.state).isEqualTo(State.COPYING);
+    }
+
+    @Test
+    void aKeyThatOnlyTheCopyHasStopsTheMigration() {
+        copyOnly();
+        for (String name : List.of("a", "k12x", "k15x", "z")) {
+            keyspace.keys.put(name, new KeyValue(name.getBytes(UTF_8), 2, 2, 1, new byte[0], 0));
+
+            assertThatThrownBy(this::migrate).hasMessageContaining("the key " + name + " is in the copy, but not");
+
+            keyspace.keys.remove(name);
+        }
+    }
+
+    @Test
+    void aDryRunCountsAndChangesNothing() throws InterruptedException {
+        etcd.leases.put(5L, 60L);
+
+        Migration.Plan plan = migration("", false).dryRun();
+
+        assertThat(List.of(plan.revision(), plan.keys(), (long) plan.leases())).containsExactly(21L, 20L, 1L);
+        assertThat(keyspace.state).isEqualTo(State.MISSING);
+    }
+
+    @Test
+    void aKeyspaceThatCannotTakeTheCopyIsRefusedByBothRuns() {
+        keyspace.state = State.IN_USE;
+        assertRefused("has keys, leases or users");
+
+        keyspace.state = State.COPYING;
+        assertRefused("another etcd");
+
+        keyspace.state = State.EMPTY;
+        keyspace.ownRevision = etcd.revision;
+        assertRefused("not below");
+        assertThat(keyspace.writes).isZero();
+
+        keyspace.ownRevision = 1;
+        keyspace.quotaBytes = 50;
+        assertRefused("exceeds the quota");
+    }
+
+    private void assertRefused(String words) {
+        assertThatThrownBy(() -> migration("", false).dryRun()).hasMessageContaining(words);
+        assertThatThrownBy(this::migrate).isInstanceOf(CliException.class).hasMessageContaining(words);
+    }
+
+    @Test
+    void loginsNeedAnAdministratorAndUsersWithoutAPasswordAreNamed() throws InterruptedException {
+        etcd.accounts = new Accounts(true, Map.of("root", List.of("root"), "app", List.of()), Map.of());
+        passwords = Map.of("app", "secret");
+        assertRefused("Give root one with --passwords");
+
+        passwords = Map.of("root", "secret");
+        assertMigrated(migrate());
+
+        assertThat(err.toString(UTF_8)).contains("sets one: app\n");
+    }
+
+    @Test
+    void aWatchThatKeepsFailingEndsTheRun() {
+        copyOnly();
+        etcd.txn("k10");
+        etcd.responsesPerWatch = 0;
+
+        assertThatThrownBy(this::migrate).hasMessageContaining("connection reset");
+        assertThat(err.toString(UTF_8)).contains("Repeat the command to continue");
+    }
+}
