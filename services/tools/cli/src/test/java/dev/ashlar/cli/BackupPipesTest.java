@@ -67,8 +67,9 @@ class BackupPipesTest {
 
     @Test
     void standardInputIsCheckedAndRestored() throws Exception {
-        store.answers(200, "{\"items\":[],\"cursor\":null}")
+        emptyCluster()
                 .answers(200, "{\"above\":1}")
+                .answers(200, "{\"closed\":true}")
                 .answers(200, "{\"items\":[{\"status\":201,\"key\":\"a\",\"revision\":1}],\"failed\":0}");
 
         assertThat(ashlar(backup("a"), "restore", "-"))
@@ -108,9 +109,17 @@ class BackupPipesTest {
                 .doesNotContain("another value");
     }
 
-    private FakeStore secondAttemptFindsTheKey() {
+    /** The responses to the checks of a restore: the keys are open, there are none, and the shards. */
+    private FakeStore emptyCluster() {
         return store.answers(200, "{\"items\":[],\"cursor\":null}")
+                .answers(200, "{\"items\":[],\"cursor\":null}")
+                .answers(200, "{\"shards\":[{},{}]}");
+    }
+
+    private FakeStore secondAttemptFindsTheKey() {
+        return emptyCluster()
                 .answers(200, "{\"above\":1}")
+                .answers(200, "{\"closed\":true}")
                 .answers(207, "{\"items\":[{\"status\":504,\"code\":\"timeout\"}],\"failed\":1}")
                 .answers(207, "{\"items\":[{\"status\":412,\"code\":\"revision_mismatch\"}],\"failed\":1}");
     }
@@ -118,8 +127,9 @@ class BackupPipesTest {
     @Test
     void jsonIsKept() throws Exception {
         assertThat(ashlar(backup("a"), "backup", "--verify", "-", "-o", "json")).isZero();
-        store.answers(200, "{\"items\":[],\"cursor\":null}")
+        emptyCluster()
                 .answers(409, "{\"code\":\"conflict\",\"detail\":\"finalize first\"}")
+                .refuses(409, "conflict", "finalize first")
                 .answers(200, "{\"items\":[{\"status\":201,\"key\":\"a\",\"revision\":1}],\"failed\":0}");
         assertThat(ashlar(backup("a"), "restore", "-", "-o", "json")).isZero();
 
