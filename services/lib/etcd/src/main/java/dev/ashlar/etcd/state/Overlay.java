@@ -12,9 +12,12 @@ import java.util.TreeMap;
 
 /** Changes in memory over a table that does not have them yet. Not thread-safe. */
 public final class Overlay implements Table.Changing {
+    /** Rows above which the hash table is replaced and not cleared: clearing costs as much as its largest size so far. */
+    private static final int REUSED_ROWS_MAX = 64;
+
     private final Table below;
     /** Rows by key; empty for a deleted one. */
-    private final Map<RowKey, Optional<byte[]>> changes = new LinkedHashMap<>();
+    private Map<RowKey, Optional<byte[]>> changes = new LinkedHashMap<>();
     /** The same rows in the order of their keys, from the first scan on: most commands make none. */
     private final TreeMap<byte[], Optional<byte[]>> sorted = new TreeMap<>(Arrays::compareUnsigned);
 
@@ -43,7 +46,11 @@ public final class Overlay implements Table.Changing {
 
     /** Forgets the changes. */
     public void clear() {
-        changes.clear();
+        if (changes.size() > REUSED_ROWS_MAX) {
+            changes = new LinkedHashMap<>();
+        } else {
+            changes.clear();
+        }
         sorted.clear();
         isSorted = false;
     }

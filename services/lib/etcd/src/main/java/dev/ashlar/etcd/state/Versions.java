@@ -10,6 +10,7 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
@@ -48,8 +49,11 @@ public final class Versions {
         return row.isEmpty() ? Optional.empty() : Optional.of(version(row.get()));
     }
 
+    /** Parses a row, which must not be changed afterwards: the version's value is a part of it, not a copy. */
     public static KeyVersion version(byte[] row) throws InvalidProtocolBufferException {
-        return KeyVersion.parseFrom(row);
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
+        in.enableAliasing(true);
+        return KeyVersion.parser().parseFrom(in);
     }
 
     /** A version without the copy of its value. */
