@@ -922,141 +922,6 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
-  /v1/keyspaces:
-    get:
-      operationId: keyspaces
-      summary: The keyspaces of etcd's API
-      tags:
-      - cluster
-      responses:
-        "200":
-          description: By their names
-          content:
-            application/json:
-              schema:
-                type: object
-                required:
-                - keyspaces
-                properties:
-                  keyspaces:
-                    type: array
-                    items:
-                      $ref: "#/components/schemas/Keyspace"
-                  problems:
-                    type: array
-                    items:
-                      type: string
-                    description: Declarations of keyspaces that cannot be read
-        "400":
-          $ref: "#/components/responses/invalid"
-        "401":
-          $ref: "#/components/responses/unauthenticated"
-        "403":
-          $ref: "#/components/responses/forbidden"
-        "405":
-          $ref: "#/components/responses/notAllowed"
-        "409":
-          $ref: "#/components/responses/conflict"
-        "429":
-          $ref: "#/components/responses/later"
-        "500":
-          $ref: "#/components/responses/internal"
-        "503":
-          $ref: "#/components/responses/unavailable"
-  /v1/keyspaces/{name}:
-    parameters:
-    - $ref: "#/components/parameters/keyspace"
-    put:
-      operationId: putKeyspace
-      summary: "Creates a keyspace, or sets the limits of one that is there"
-      description: May be sent twice.
-      tags:
-      - cluster
-      parameters:
-      - name: quota_bytes
-        in: query
-        description: Limit for the size of all stored changes; 0 for none
-        schema:
-          type: integer
-          format: int64
-          default: 0
-          maximum: 9223372036854775807
-          minimum: 0
-      - name: requests_per_s
-        in: query
-        description: Limit for the requests a second at each store; 0 for the default
-        schema:
-          type: integer
-          format: int32
-          default: 0
-          maximum: 9999999
-          minimum: 0
-      responses:
-        "200":
-          description: It is there
-          content:
-            application/json:
-              schema:
-                type: object
-                required:
-                - name
-                - quota_bytes
-                - requests_per_s
-                properties:
-                  name:
-                    type: string
-                  quota_bytes:
-                    type: integer
-                    format: int64
-                  requests_per_s:
-                    type: integer
-                    format: int32
-        "400":
-          $ref: "#/components/responses/invalid"
-        "401":
-          $ref: "#/components/responses/unauthenticated"
-        "403":
-          $ref: "#/components/responses/forbidden"
-        "405":
-          $ref: "#/components/responses/notAllowed"
-        "409":
-          $ref: "#/components/responses/conflict"
-        "429":
-          $ref: "#/components/responses/later"
-        "500":
-          $ref: "#/components/responses/internal"
-        "503":
-          $ref: "#/components/responses/unavailable"
-        "504":
-          $ref: "#/components/responses/unknown"
-    delete:
-      operationId: deleteKeyspace
-      summary: Deletes a keyspace with all its keys
-      tags:
-      - cluster
-      responses:
-        "204":
-          description: It is gone
-        "400":
-          $ref: "#/components/responses/invalid"
-        "401":
-          $ref: "#/components/responses/unauthenticated"
-        "403":
-          $ref: "#/components/responses/forbidden"
-        "404":
-          $ref: "#/components/responses/notFound"
-        "405":
-          $ref: "#/components/responses/notAllowed"
-        "409":
-          $ref: "#/components/responses/conflict"
-        "429":
-          $ref: "#/components/responses/later"
-        "500":
-          $ref: "#/components/responses/internal"
-        "503":
-          $ref: "#/components/responses/unavailable"
-        "504":
-          $ref: "#/components/responses/unknown"
   /v1/keyspaces/{name}/rows:
     parameters:
     - $ref: "#/components/parameters/keyspace"
@@ -1173,25 +1038,10 @@ paths:
           $ref: "#/components/responses/unknown"
   /v1/cluster:
     get:
-      operationId: cluster
       summary: The cluster as this store sees it
+      operationId: cluster
       tags:
       - cluster
-      responses:
-        "401":
-          $ref: "#/components/responses/unauthenticated"
-        "405":
-          $ref: "#/components/responses/notAllowed"
-        "429":
-          $ref: "#/components/responses/later"
-        "500":
-          $ref: "#/components/responses/internal"
-        "200":
-          description: OK
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/ClusterView"
       parameters:
       - description: "The view of the leading coordinator, with load and lag, if it\
           \ can be reached"
@@ -1204,6 +1054,669 @@ paths:
           type: boolean
         name: timeline
         in: query
+      responses:
+        "200":
+          description: OK
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/ClusterView"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+  /v1/keyspaces:
+    get:
+      summary: The keyspaces that the token is for
+      operationId: keyspaces
+      tags:
+      - cluster
+      responses:
+        "200":
+          description: In the order of their names
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/KeyspaceList"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+  /v1/keyspaces/{name}:
+    put:
+      summary: "Create a keyspace, or set both of its limits"
+      operationId: putKeyspace
+      tags:
+      - cluster
+      parameters:
+      - description: Limit for the size of all stored changes; 0 for none
+        in: query
+        name: quota_bytes
+        schema:
+          minimum: 0
+          format: int64
+          type: integer
+          default: 0
+      - description: Limit for the requests per second at each store; 0 for the default
+        in: query
+        name: requests_per_s
+        schema:
+          maximum: 9999999
+          minimum: 0
+          format: int32
+          type: integer
+          default: 0
+      - $ref: "#/components/parameters/keyspace"
+      responses:
+        "200":
+          description: The keyspace exists with these limits
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/KeyspaceLimits"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+    delete:
+      summary: Delete a keyspace with all its keys
+      operationId: deleteKeyspace
+      tags:
+      - cluster
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      responses:
+        "204":
+          description: Deleted
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/kv/{key}:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    - $ref: "#/components/parameters/key"
+    get:
+      operationId: getInKeyspace
+      summary: "Read a key, or wait until it has changed"
+      description: "As get, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - $ref: "#/components/parameters/consistency"
+      - $ref: "#/components/parameters/maxStaleness"
+      - $ref: "#/components/parameters/wait"
+      - $ref: "#/components/parameters/ifMatch"
+      - $ref: "#/components/parameters/have"
+      responses:
+        "200":
+          description: "The value, in the Content-Type that it was written with"
+          headers:
+            ETag:
+              $ref: "#/components/headers/revision"
+            Ashlar-Shard:
+              $ref: "#/components/headers/shard"
+            Ashlar-Revision:
+              $ref: "#/components/headers/shardRevision"
+            Ashlar-Served-By:
+              $ref: "#/components/headers/servedBy"
+            Ashlar-Consistency:
+              $ref: "#/components/headers/consistency"
+            Ashlar-Expires-In-Ms:
+              $ref: "#/components/headers/expiresInMs"
+          content:
+            '*/*':
+              schema:
+                type: string
+                format: binary
+        "304":
+          description: Unchanged
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+    head:
+      operationId: headInKeyspace
+      summary: "As GET, without the value"
+      description: "As head, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - $ref: "#/components/parameters/consistency"
+      - $ref: "#/components/parameters/maxStaleness"
+      - $ref: "#/components/parameters/wait"
+      - $ref: "#/components/parameters/ifMatch"
+      - $ref: "#/components/parameters/have"
+      responses:
+        "200":
+          description: The key is there
+          headers:
+            ETag:
+              $ref: "#/components/headers/revision"
+            Ashlar-Expires-In-Ms:
+              $ref: "#/components/headers/expiresInMs"
+        "304":
+          description: Unchanged
+        "400":
+          description: "Not valid; nothing was changed: invalid_argument"
+        "401":
+          description: "No token, or one that is not valid: unauthenticated"
+        "403":
+          description: "Not permitted, by the token or for a web page of another origin:\
+            \ forbidden"
+        "404":
+          description: "There is no such thing: not_found"
+        "405":
+          description: "Not a method of this path: method_not_allowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          description: "If-Match does not hold: revision_mismatch"
+        "414":
+          description: "The key is too long: key_too_long"
+        "429":
+          description: "Not now, nothing was changed; try again after Retry-After:\
+            \ too_many_requests"
+        "500":
+          description: "A fault of the server, which its log tells: internal"
+        "503":
+          description: "Not now, nothing was changed; try again after Retry-After:\
+            \ no_leader, draining, disk_full, stale, restoring"
+    put:
+      operationId: putInKeyspace
+      summary: Write a key
+      description: "As put, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - name: ttl
+        in: query
+        description: From 1s to 8760h
+        schema:
+          $ref: "#/components/schemas/Duration"
+        example: 30s
+      - $ref: "#/components/parameters/ifNoneMatch"
+      - $ref: "#/components/parameters/ifMatch"
+      - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/fencing"
+      requestBody:
+        required: true
+        description: At most 1 MiB
+        content:
+          '*/*':
+            schema:
+              type: string
+              format: binary
+      responses:
+        "200":
+          $ref: "#/components/responses/written"
+        "201":
+          $ref: "#/components/responses/written"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "413":
+          $ref: "#/components/responses/tooLarge"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "415":
+          $ref: "#/components/responses/unsupported"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
+    delete:
+      operationId: deleteInKeyspace
+      summary: Delete a key
+      description: "As delete, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - $ref: "#/components/parameters/ifNoneMatch"
+      - $ref: "#/components/parameters/ifMatch"
+      - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/fencing"
+      responses:
+        "204":
+          description: Deleted
+          headers:
+            Ashlar-Shard:
+              $ref: "#/components/headers/shard"
+            Ashlar-Revision:
+              $ref: "#/components/headers/shardRevision"
+            Ashlar-Served-By:
+              $ref: "#/components/headers/servedBy"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/kv:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    get:
+      operationId: scanInKeyspace
+      summary: "Keys in order, over all shards"
+      description: "As scan, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - name: prefix
+        in: query
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: from
+        in: query
+        description: First key
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: to
+        in: query
+        description: First key that is left out
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: limit
+        in: query
+        schema:
+          type: integer
+          default: 100
+          maximum: 10000
+          minimum: 1
+      - name: cursor
+        in: query
+        description: From the page before
+        schema:
+          $ref: "#/components/schemas/Cursor"
+      - name: keys_only
+        in: query
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: reverse
+        in: query
+        schema:
+          $ref: "#/components/schemas/Flag"
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Page"
+            application/x-ndjson:
+              schema:
+                type: string
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+    delete:
+      operationId: deleteRangeInKeyspace
+      summary: "Delete all keys with a prefix; atomic per shard up to 10,000 of its\
+        \ keys"
+      description: "As deleteRange, in a keyspace. Only the keyspace default of a\
+        \ cluster with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - name: prefix
+        in: query
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: all
+        in: query
+        description: true stands for the empty prefix; either one is needed
+        schema:
+          type: boolean
+          default: false
+      - $ref: "#/components/parameters/idempotencyKey"
+      responses:
+        "200":
+          description: Deleted
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RangeDeleted"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/batch:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    post:
+      operationId: batchInKeyspace
+      summary: "Many writes, each by itself"
+      description: "As batch, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - $ref: "#/components/parameters/fencing"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Batch"
+            example:
+              items:
+              - op: put
+                key: b/1
+                text: one
+              - op: put
+                key: b/2
+                value: dHdv
+                ttl: 1h
+          application/x-ndjson:
+            schema:
+              type: string
+      responses:
+        "200":
+          description: "All succeeded; or a stream, whose lines have a status each"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/BatchAnswers"
+            application/x-ndjson:
+              schema:
+                type: string
+        "207":
+          description: Some did not
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/BatchAnswers"
+            application/x-ndjson:
+              schema:
+                type: string
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "413":
+          $ref: "#/components/responses/tooLarge"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "415":
+          $ref: "#/components/responses/unsupported"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/txn:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    post:
+      operationId: transactionInKeyspace
+      summary: "Compares and steps on the keys of one shard, atomic"
+      description: "As transaction, in a keyspace. Only the keyspace default of a\
+        \ cluster with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - $ref: "#/components/parameters/idempotencyKey"
+      - $ref: "#/components/parameters/fencing"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Transaction"
+            example:
+              if:
+              - key: "{acc}a"
+                absent: true
+              then:
+              - op: put
+                key: "{acc}a"
+                text: "100"
+              else:
+              - op: get
+                key: "{acc}a"
+      responses:
+        "200":
+          description: "Done, whether the compares held or not"
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionAnswer"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
+        "413":
+          $ref: "#/components/responses/tooLarge"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "415":
+          $ref: "#/components/responses/unsupported"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
+  /v1/keyspaces/{name}/watch:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    get:
+      operationId: watchInKeyspace
+      summary: "Every put and delete from now on, or from a cursor, as server-sent\
+        \ events"
+      description: "As watch, in a keyspace. Only the keyspace default of a cluster\
+        \ with one shard takes a ttl or a fence."
+      tags:
+      - keyspaces
+      parameters:
+      - name: prefix
+        in: query
+        schema:
+          $ref: "#/components/schemas/Bound"
+      - name: key
+        in: query
+        description: One key instead of a prefix
+        schema:
+          $ref: "#/components/schemas/Key"
+      - name: from
+        in: query
+        description: "A cursor, as Last-Event-ID"
+        schema:
+          $ref: "#/components/schemas/Cursor"
+      - name: keys_only
+        in: query
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: Last-Event-ID
+        in: header
+        description: The id of the last event; goes on behind it
+        schema:
+          $ref: "#/components/schemas/Cursor"
+      responses:
+        "200":
+          description: A stream without an end
+          content:
+            text/event-stream:
+              schema:
+                $ref: "#/components/schemas/WatchEvent"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "410":
+          $ref: "#/components/responses/compacted"
+        "414":
+          $ref: "#/components/responses/keyTooLong"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
 components:
   securitySchemes:
     token:
@@ -1224,7 +1737,8 @@ components:
       name: name
       in: path
       required: true
-      description: "Part of a host name, with which clients of etcd choose the keyspace"
+      description: Name of a keyspace; clients of etcd select it by the first label
+        of their host name
       schema:
         type: string
         pattern: "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$"
@@ -1442,8 +1956,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     full:
-      description: "The keyspace default has reached its quota; nothing was changed:\
-        \ keyspace_full"
+      description: "The keyspace has reached its quota; nothing was changed: keyspace_full"
       content:
         application/problem+json:
           schema:
@@ -1455,36 +1968,6 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
-    Keyspace:
-      type: object
-      required:
-      - name
-      - revision
-      - bytes
-      - quota_bytes
-      - requests_per_s
-      - full
-      properties:
-        name:
-          type: string
-        revision:
-          type: integer
-          format: int64
-        bytes:
-          type: integer
-          format: int64
-          description: Size of all stored changes
-        quota_bytes:
-          type: integer
-          format: int64
-          description: 0 for none
-        requests_per_s:
-          type: integer
-          format: int32
-          description: Limit at each store; 0 for none
-        full:
-          type: boolean
-          description: Whether 95 % of the quota are used
     ETags:
       type: string
       pattern: "^(\\*|(W/)?\"[!#-~]*\"( *, *(W/)?\"[!#-~]*\")*)$"
@@ -2099,7 +2582,6 @@ components:
         shard:
           type: integer
     ClusterView:
-      type: object
       required:
       - cluster_id
       - source
@@ -2111,6 +2593,7 @@ components:
       - health
       - problems
       - auth
+      type: object
       properties:
         cluster_id:
           type: string
@@ -2144,7 +2627,6 @@ components:
         timeline:
           $ref: "#/components/schemas/Timeline"
     ShardInfo:
-      type: object
       required:
       - shard
       - epoch
@@ -2153,6 +2635,7 @@ components:
       - leader_replica
       - term
       - revision
+      type: object
       properties:
         shard:
           type: integer
@@ -2179,11 +2662,11 @@ components:
         data:
           $ref: "#/components/schemas/ShardFormat"
     ReplicaInfo:
-      type: object
       required:
       - store
       - replica
       - kind
+      type: object
       properties:
         store:
           type: string
@@ -2193,7 +2676,6 @@ components:
         kind:
           type: string
     StoreInfo:
-      type: object
       required:
       - name
       - disk_id
@@ -2208,6 +2690,7 @@ components:
       - replicas
       - data_bytes
       - alarms
+      type: object
       properties:
         name:
           type: string
@@ -2252,11 +2735,11 @@ components:
           type: integer
           format: int64
     CoordinatorInfo:
-      type: object
       required:
       - name
       - http_address
       - leader
+      type: object
       properties:
         name:
           type: string
@@ -2290,6 +2773,65 @@ components:
           type: string
         reason:
           type: string
+    Keyspace:
+      required:
+      - name
+      - revision
+      - bytes
+      - quota_bytes
+      - requests_per_s
+      - full
+      type: object
+      properties:
+        name:
+          type: string
+        revision:
+          type: integer
+          format: int64
+        bytes:
+          type: integer
+          format: int64
+          description: Size of all stored changes
+        quota_bytes:
+          type: integer
+          format: int64
+          description: 0 for none
+        requests_per_s:
+          type: integer
+          format: int32
+          description: Limit at each store; 0 for none
+        full:
+          type: boolean
+          description: Whether 95 % of the quota are used
+    KeyspaceLimits:
+      required:
+      - name
+      - quota_bytes
+      - requests_per_s
+      type: object
+      properties:
+        name:
+          type: string
+        quota_bytes:
+          type: integer
+          format: int64
+        requests_per_s:
+          type: integer
+          format: int32
+    KeyspaceList:
+      type: object
+      required:
+      - keyspaces
+      properties:
+        keyspaces:
+          type: array
+          items:
+            $ref: "#/components/schemas/Keyspace"
+        problems:
+          type: array
+          items:
+            type: string
+          description: Declarations of keyspaces that cannot be read
     PhaseChange:
       type: object
       properties:
@@ -2381,3 +2923,5 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Event"
+tags:
+- name: cluster

@@ -1,4 +1,4 @@
-# What the routes outside of quarkus-rest take and answer; the build adds the others. See docs/openapi.
+# What the routes outside of quarkus-rest take and answer; the build adds the others, and what ApiDocument says. See docs/openapi.
 openapi: 3.1.0
 info:
   title: Ashlar store
@@ -467,65 +467,6 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
-  /v1/keyspaces:
-    get:
-      operationId: keyspaces
-      summary: The keyspaces of etcd's API
-      tags: [cluster]
-      responses:
-        '200':
-          description: By their names
-          content:
-            application/json: {schema: {type: object, required: [keyspaces], properties: {keyspaces: {type: array, items: {$ref: '#/components/schemas/Keyspace'}}, problems: {description: Declarations of keyspaces that cannot be read, type: array, items: {type: string}}}}}
-        '400': {$ref: '#/components/responses/invalid'}
-        '401': {$ref: '#/components/responses/unauthenticated'}
-        '403': {$ref: '#/components/responses/forbidden'}
-        '405': {$ref: '#/components/responses/notAllowed'}
-        '409': {$ref: '#/components/responses/conflict'}
-        '429': {$ref: '#/components/responses/later'}
-        '500': {$ref: '#/components/responses/internal'}
-        '503': {$ref: '#/components/responses/unavailable'}
-  /v1/keyspaces/{name}:
-    parameters:
-      - {$ref: '#/components/parameters/keyspace'}
-    put:
-      operationId: putKeyspace
-      summary: Creates a keyspace, or sets the limits of one that is there
-      description: May be sent twice.
-      tags: [cluster]
-      parameters:
-        - {name: quota_bytes, in: query, description: Limit for the size of all stored changes; 0 for none, schema: {type: integer, format: int64, minimum: 0, maximum: 9223372036854775807, default: 0}}
-        - {name: requests_per_s, in: query, description: Limit for the requests a second at each store; 0 for the default, schema: {type: integer, format: int32, minimum: 0, maximum: 9999999, default: 0}}
-      responses:
-        '200':
-          description: It is there
-          content:
-            application/json: {schema: {type: object, required: [name, quota_bytes, requests_per_s], properties: {name: {type: string}, quota_bytes: {type: integer, format: int64}, requests_per_s: {type: integer, format: int32}}}}
-        '400': {$ref: '#/components/responses/invalid'}
-        '401': {$ref: '#/components/responses/unauthenticated'}
-        '403': {$ref: '#/components/responses/forbidden'}
-        '405': {$ref: '#/components/responses/notAllowed'}
-        '409': {$ref: '#/components/responses/conflict'}
-        '429': {$ref: '#/components/responses/later'}
-        '500': {$ref: '#/components/responses/internal'}
-        '503': {$ref: '#/components/responses/unavailable'}
-        '504': {$ref: '#/components/responses/unknown'}
-    delete:
-      operationId: deleteKeyspace
-      summary: Deletes a keyspace with all its keys
-      tags: [cluster]
-      responses:
-        '204': {description: It is gone}
-        '400': {$ref: '#/components/responses/invalid'}
-        '401': {$ref: '#/components/responses/unauthenticated'}
-        '403': {$ref: '#/components/responses/forbidden'}
-        '404': {$ref: '#/components/responses/notFound'}
-        '405': {$ref: '#/components/responses/notAllowed'}
-        '409': {$ref: '#/components/responses/conflict'}
-        '429': {$ref: '#/components/responses/later'}
-        '500': {$ref: '#/components/responses/internal'}
-        '503': {$ref: '#/components/responses/unavailable'}
-        '504': {$ref: '#/components/responses/unknown'}
   /v1/keyspaces/{name}/rows:
     parameters:
       - {$ref: '#/components/parameters/keyspace'}
@@ -585,16 +526,6 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
-  /v1/cluster:
-    get:
-      operationId: cluster
-      summary: The cluster as this store sees it
-      tags: [cluster]
-      responses:
-        '401': {$ref: '#/components/responses/unauthenticated'}
-        '405': {$ref: '#/components/responses/notAllowed'}
-        '429': {$ref: '#/components/responses/later'}
-        '500': {$ref: '#/components/responses/internal'}
 components:
   securitySchemes:
     token:
@@ -612,7 +543,7 @@ components:
       name: name
       in: path
       required: true
-      description: Part of a host name, with which clients of etcd choose the keyspace
+      description: Name of a keyspace; clients of etcd select it by the first label of their host name
       schema: {type: string, pattern: '^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$'}
       example: team-a
     consistency:
@@ -743,7 +674,7 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     full:
-      description: 'The keyspace default has reached its quota; nothing was changed: keyspace_full'
+      description: 'The keyspace has reached its quota; nothing was changed: keyspace_full'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unknown:
@@ -751,16 +682,6 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
   schemas:
-    Keyspace:
-      type: object
-      required: [name, revision, bytes, quota_bytes, requests_per_s, full]
-      properties:
-        name: {type: string}
-        revision: {type: integer, format: int64}
-        bytes: {type: integer, format: int64, description: Size of all stored changes}
-        quota_bytes: {type: integer, format: int64, description: 0 for none}
-        requests_per_s: {type: integer, format: int32, description: Limit at each store; 0 for none}
-        full: {type: boolean, description: Whether 95 % of the quota are used}
     ETags:
       type: string
       description: '* or a list. Those of this API are revisions in quotes'

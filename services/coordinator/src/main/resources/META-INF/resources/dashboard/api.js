@@ -7,6 +7,21 @@ export const token = {
   set: text => (text ? sessionStorage.setItem(TOKEN, text) : sessionStorage.removeItem(TOKEN)),
 };
 
+/**
+ * The keyspace of the key browser; null for the keys of /v1/kv. It is in the query of the page, so another keyspace loads the page
+ * again, and an import or a deletion in progress cannot continue in the wrong one.
+ */
+export const keyspace = new URLSearchParams(location.search).get('keyspace');
+
+/** The address of the key browser for a keyspace, or for the keys of /v1/kv without a name. */
+export const keysOf = name => `${location.pathname}${name ? `?keyspace=${name}` : ''}#/keys/`;
+
+function inKeyspace(path) {
+  if (keyspace === null || !/^\/v1\/(kv|batch|history)\b/.test(path)) return path;
+  if (!/^[a-z][-a-z0-9]*$/.test(keyspace)) throw new Refusal(0, `'${keyspace}' is not the name of a keyspace`);
+  return `/v1/keyspaces/${keyspace}${path.slice('/v1'.length)}`;
+}
+
 /** An answer that is no success, with the server's own words. `status` is 0 when there was none. */
 export class Refusal extends Error {
   constructor(status, detail) {
@@ -27,9 +42,10 @@ async function refusal(answer) {
 export async function ask(path, { method = 'GET', headers = {}, body } = {}) {
   const sent = new Headers(headers);
   if (token.get()) sent.set('Authorization', `Bearer ${token.get()}`);
+  const target = inKeyspace(path);
   let answer;
   try {
-    answer = await fetch(path, { method, body, headers: sent });
+    answer = await fetch(target, { method, body, headers: sent });
   } catch (lost) {
     throw new Refusal(0, method === 'GET' ? 'the coordinator does not respond'
       : 'the coordinator did not respond; the outcome is unknown');

@@ -1,5 +1,5 @@
 // The deletion of all keys below a prefix.
-import { json } from './api.js';
+import { json, keyspace } from './api.js';
 import { count, el, question, tell } from './dom.js';
 import { names } from './entries.js';
 
@@ -13,7 +13,8 @@ export async function deleteAll(prefix, status, done) {
     const keys = count(found, 'key');
     if (!found) tell(`No key begins with ${prefix}.`);
     else if (await question(`Delete ${keys}?`, [
-      el('p', {}, 'This deletes every key that begins with'), el('p', { className: 'key' }, prefix), el('p', {}, 'The history of each key keeps its value for a while, at most an hour.'),
+      el('p', {}, 'This deletes every key that begins with'), el('p', { className: 'key' }, prefix),
+      el('p', {}, keyspace ? `in the keyspace ${keyspace}.` : 'The history of each key keeps its value for a while, at most an hour.'),
     ], [[false, 'Keep them'], [true, `Delete ${keys}`, 'danger']])) {
       status.textContent = 'deleting…';
       done(`Deleted ${count(await remove(prefix, found, status), 'key')}.`);

@@ -1,4 +1,5 @@
 // The list of keys: one level at a time, or those with a text in their name.
+import { keysOf, keyspace } from './api.js';
 import { deleteAll } from './deletion.js';
 import { button, byId, el, go, table, tell } from './dom.js';
 import { entries, fillValues, matches, shortName } from './entries.js';
@@ -29,7 +30,7 @@ export async function showKeys(part, prefix, wanted = '') {
     ...importing(status, done),
     // Another prefix in the field is shown first: nobody deletes what is not on the page.
     button('Delete all…', () => (byId('prefix').value === prefix ? deleteAll(prefix, status, done) : form.requestSubmit()), { id: 'delete-all', className: 'danger', hidden: !prefix || !!wanted })));
-  part.replaceChildren(levels(prefix), form, status, list, deletedKeys(prefix, wanted));
+  part.replaceChildren(levels(prefix), form, status, list, keyspace ? '' : deletedKeys(prefix, wanted));
   await more({ list, status, prefix, wanted, rows: [], source: wanted ? matches(prefix, wanted, status) : entries(prefix) });
 }
 
@@ -83,9 +84,10 @@ function row(prefix, { level, key, content_type: type, revision }) {
 
 /** Links to the levels above a key or prefix. */
 export function levels(name) {
-  const links = [el('a', { href: '#/keys/' }, 'All keys')];
+  const links = [el('a', { href: '#/keys/' }, keyspace ? `All keys of ${keyspace}` : 'All keys')];
   for (let slash = name.indexOf('/'), from = 0; slash >= 0; from = slash + 1, slash = name.indexOf('/', from)) {
     links.push(el('a', { href: `#/keys/${encodeURIComponent(name.slice(0, slash + 1))}` }, name.slice(from, slash + 1)));
   }
+  if (keyspace) links.push(el('a', { href: keysOf(), className: 'leave' }, 'Leave this keyspace'));
   return el('nav', { className: 'levels', 'aria-label': 'Levels' }, ...links);
 }

@@ -1,5 +1,5 @@
 // The keyspaces of etcd's API, with their sizes and limits.
-import { json } from './api.js';
+import { json, keysOf } from './api.js';
 import { count, el, redraw, size, table } from './dom.js';
 
 const LOOK_EVERY_MS = 2000;
@@ -12,7 +12,8 @@ export async function showKeyspaces(part) {
   const list = el('div', { id: 'keyspaces' }, el('p', { className: 'soft' }, 'reading…'));
   part.append(el('h2', {}, 'Keyspaces'),
     el('p', {}, 'Each keyspace behaves like a separate etcd, for one team or program. Clients of etcd choose it by the first part of the host name: ',
-      code('http://team-a.ashlar.svc:2379'), ' is the keyspace team-a. Other names of the cluster mean ', code('default'), '.'),
+      code('http://team-a.ashlar.svc:2379'), ' is the keyspace team-a. Other names of the cluster mean ', code('default'), '. ',
+      'Select a name to browse its keys.'),
     search, list,
     el('p', { className: 'soft' }, 'Add one, or change its limits: ', code('ashlar keyspace create team-a --quota 2GiB --rate 500'), '. Where the cluster is ',
       'kept in git: ', code('make keyspace NAME=team-a QUOTA=2GiB RATE=500'), ', then commit and push.'));
@@ -45,7 +46,7 @@ function found(all, part) {
 }
 
 const row = keyspace => [
-  el('span', { className: 'key' }, keyspace.name),
+  el('a', { className: 'key', href: keysOf(keyspace.name) }, keyspace.name),
   size(keyspace.bytes),
   keyspace.quota_bytes ? el('span', { className: keyspace.full ? 'state down' : '' },
     `${size(keyspace.quota_bytes)}, ${Math.floor(100 * keyspace.bytes / keyspace.quota_bytes)} % used`) : 'none',

@@ -1,5 +1,5 @@
 // One key: its value, and how it is created, changed and deleted. Every change names the revision that the person has seen.
-import { ask, path } from './api.js';
+import { ask, keyspace, path } from './api.js';
 import { button, duration, el, question, size, tell } from './dom.js';
 import { historyOf } from './history.js';
 import { levels } from './keys.js';
@@ -39,7 +39,7 @@ export async function showKey(part, key) {
     const edit = draft => shown.replaceChildren(...(value ? [about(value)] : []), editor(key, value, again, again, draft));
     shown.append(...(value ? [about(value), ...stored(key, value, edit, again)]
       : [el('p', {}, 'There is no such key.'), el('a', { className: 'button', href: `#/new/${encodeURIComponent(key)}` }, 'Create it')]),
-    historyOf(key, (text, type) => edit({ text, type })));
+    keyspace ? '' : historyOf(key, (text, type) => edit({ text, type })));
     below = [shown];
   } catch (refused) {
     below = [el('p', { className: 'failed' }, refused.message)];
@@ -159,7 +159,7 @@ function editor(key, value, done, cancel = done, draft = value) {
       `The line ends of this value are mixed, and stay as they are. ${before.mark} marks a carriage return (CR).`),
     el('div', { className: 'fields' },
       el('span', {}, el('label', { htmlFor: 'type' }, 'Content-Type'), type),
-      el('span', {}, el('label', { htmlFor: 'ttl' }, 'Time to live, such as 30s or 12h (empty: no end)'), ttl)),
+      el('span', { hidden: Boolean(keyspace) && !keepsTime }, el('label', { htmlFor: 'ttl' }, 'Time to live, such as 30s or 12h (empty: no end)'), ttl)),
     el('div', { className: 'buttons' }, el('button', { className: 'main', id: 'save' }, 'Save'), button('Cancel', () => leave(cancel))));
   form.oninput = () => setUnsaved(true);
   tell('');
@@ -194,7 +194,8 @@ async function write(key, mine, etag) {
 
 async function remove(key, seen, done) {
   let title = 'Delete this key?';
-  let shown = [el('p', { className: 'key' }, key), el('p', {}, 'Its history keeps the value for a while, at most an hour.')];
+  let shown = [el('p', { className: 'key' }, key),
+    el('p', {}, keyspace ? `It is in the keyspace ${keyspace}.` : 'Its history keeps the value for a while, at most an hour.')];
   try {
     for (;;) {
       if (!await question(title, shown, [[false, 'Keep it'], [true, 'Delete it', 'danger']])) return;

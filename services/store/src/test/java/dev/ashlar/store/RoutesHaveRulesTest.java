@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import jakarta.inject.Inject;
@@ -13,7 +12,6 @@ import jakarta.ws.rs.HttpMethod;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.quarkus.test.common.QuarkusTestResource;
@@ -22,6 +20,7 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.http.AccessRoute;
 
@@ -29,8 +28,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Every route of the store stands in the rules of the access filter. One that does not is served to administrators alone, which
- * is safe but hardly meant: whoever adds a route decides here what it needs. And every one that clients call stands in
- * the OpenAPI document; that the document and the processes agree is seen in the acceptance tests.
+ * is safe but hardly meant: whoever adds a route decides here what it needs. Resources are administrative calls, and
+ * need no row. Every route that clients call stands in the OpenAPI document; that the document and the processes agree is seen in the acceptance tests.
  */
 @QuarkusTest
 @QuarkusTestResource(OneStoreCluster.class)
@@ -43,17 +42,26 @@ class RoutesHaveRulesTest {
 
     @Test
     void everyRouteOfTheServerHasARule() {
+        Set<String> resources = resources();
         List<String> missing = paths().stream()
-                .filter(path -> !hasRule(path.replaceAll(":(\\w+)", "x"), Optional.empty()))
+                .filter(path -> !resources.contains(template(path)))
+                .filter(path -> !hasRule(KeyspacePath.plain(path.replaceAll(":(\\w+)", "x"))))
                 .toList();
         assertThat(missing).as("routes without a rule in AccessRoute").isEmpty();
         assertThat(router.getRoutes()).as("the routes were found").anyMatch(route -> "/v1/kv".equals(route.getPath()));
     }
 
+    /** The framework alone would refuse other methods without {@code Allow}, and other media types with an empty 406. */
     @Test
-    void everyResourceHasARule() {
-        var missing = new TreeSet<String>();
-        var seen = new TreeSet<String>();
+    void everyResourceDeclaresItsPaths() {
+        assertThat(resources()).contains("/v1/cluster", "/v1/keyspaces/{name}");
+        assertThat(paths().stream().map(RoutesHaveRulesTest::template))
+                .as("paths that were passed to Resources.allow")
+                .containsAll(resources());
+    }
+
+    private static Set<String> resources() {
+        Set<String> paths = new TreeSet<>();
         for (var type : new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages("dev.ashlar.store")) {
@@ -61,24 +69,18 @@ class RoutesHaveRulesTest {
                 continue;
             }
             String base = type.getAnnotationOfType(jakarta.ws.rs.Path.class).value();
-            for (JavaMethod method : type.getMethods()) {
-                Optional<String> verb = verb(method);
-                if (verb.isPresent()) {
-                    String path = method.isAnnotatedWith(jakarta.ws.rs.Path.class)
-                            ? join(
-                                    base,
-                                    method.getAnnotationOfType(jakarta.ws.rs.Path.class)
-                                            .value())
-                            : base;
-                    seen.add(path);
-                    if (!hasRule(path.replaceAll("\\{[^}]*}", "x"), verb)) {
-                        missing.add(verb.get() + " " + path);
-                    }
-                }
-            }
+            type.getMethods().stream()
+                    .filter(method -> method.isMetaAnnotatedWith(HttpMethod.class))
+                    .map(method -> method.tryGetAnnotationOfType(jakarta.ws.rs.Path.class)
+                            .map(own -> join(base, own.value()))
+                            .orElse(base))
+                    .forEach(paths::add);
         }
-        assertThat(missing).as("resources without a rule in AccessRoute").isEmpty();
-        assertThat(seen).as("the resources were found").contains("/v1/cluster");
+        return paths;
+    }
+
+    private static String template(String route) {
+        return route.replaceAll(":(\\w+)", "{$1}");
     }
 
     @Test
@@ -87,9 +89,12 @@ class RoutesHaveRulesTest {
         Set<String> documented = new TreeSet<>();
         document.path("paths").fieldNames().forEachRemaining(documented::add);
         Set<String> served = new TreeSet<>();
-        paths().forEach(path -> served.add(path.replaceAll(":(\\w+)", "{$1}")));
+        paths().forEach(path -> served.add(template(path)));
         AccessRoute.RULES.rows().forEach(row -> served.add(row.template()));
         served.removeIf(path -> path.startsWith("/internal/"));
+        // No route has the path of a key. The history is served in one keyspace only, which has it at /v1/history too.
+        served.add("/v1/keyspaces/{name}/kv/{key}");
+        served.remove("/v1/keyspaces/{name}/history");
         assertThat(documented).containsExactlyInAnyOrderElementsOf(served);
     }
 
@@ -133,7 +138,7 @@ class RoutesHaveRulesTest {
 
     private static JsonNode document() throws IOException {
         return new YAMLMapper()
-                .readTree(Path.of("src/main/resources/META-INF/openapi.yaml").toFile());
+                .readTree(Path.of("../../docs/openapi/store.yaml").toFile());
     }
 
     /** The paths of all routes but those of the framework. */
@@ -146,18 +151,8 @@ class RoutesHaveRulesTest {
                 .toList();
     }
 
-    private static boolean hasRule(String path, Optional<String> method) {
-        return AccessRoute.RULES.rows().stream()
-                .anyMatch(row ->
-                        row.covers(path) && method.map(row.methods()::contains).orElse(true));
-    }
-
-    private static Optional<String> verb(JavaMethod method) {
-        return Arrays.stream(method.reflect().getAnnotations())
-                .map(annotation -> annotation.annotationType().getAnnotation(HttpMethod.class))
-                .filter(java.util.Objects::nonNull)
-                .map(HttpMethod::value)
-                .findFirst();
+    private static boolean hasRule(String path) {
+        return AccessRoute.RULES.rows().stream().anyMatch(row -> row.covers(path));
     }
 
     private static String join(String base, String path) {

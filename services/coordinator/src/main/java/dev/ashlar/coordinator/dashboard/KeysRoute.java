@@ -16,6 +16,7 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -111,7 +112,9 @@ public class KeysRoute {
 
     private void handle(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        String methods = methods(request.path());
+        // The store decides which of these calls a keyspace has.
+        String path = KeyspacePath.plain(request.path());
+        String methods = methods(path);
         if (methods.isEmpty()) {
             routing.next();
         } else if (!List.of(methods.split(", ")).contains(request.method().name())) {
@@ -122,8 +125,7 @@ public class KeysRoute {
                             ErrorCode.METHOD_NOT_ALLOWED,
                             request.method() + " is not supported for this path on a coordinator; ask a store"));
         } else {
-            Optional<ApiException> refused =
-                    request.path().equals(BATCH) ? batchRefusal(request) : valueRefusal(request);
+            Optional<ApiException> refused = path.equals(BATCH) ? batchRefusal(request) : valueRefusal(request);
             if (refused.isPresent()) {
                 AccessFilter.refuse(routing, refused.get());
                 return;

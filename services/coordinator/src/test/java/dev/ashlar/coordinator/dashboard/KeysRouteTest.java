@@ -203,6 +203,21 @@ class KeysRouteTest {
     }
 
     @Test
+    void callsForKeysPassInAKeyspaceButItsAdministrationDoesNot() throws Exception {
+        int coordinator =
+                coordinator(NO_TOKENS, store(request -> request.response().end()));
+
+        send(coordinator, "PUT", "/v1/keyspaces/team/kv/a/../b", "x");
+        send(coordinator, "POST", "/v1/keyspaces/team/batch", "x".repeat(2 << 20));
+        send(coordinator, "DELETE", "/v1/keyspaces/team", "");
+        send(coordinator, "POST", "/v1/keyspaces/team/rows", "");
+
+        assertThat(got)
+                .extracting(Got::uri)
+                .containsExactly("/v1/keyspaces/team/kv/a/../b", "/v1/keyspaces/team/batch");
+    }
+
+    @Test
     void aBatchPassesUpToItsLimit() throws Exception {
         int coordinator =
                 coordinator(NO_TOKENS, store(request -> request.response().end("{\"status\":201}\n")));

@@ -19,6 +19,7 @@ public final class AshlarClientBuilder {
     private Optional<SSLContext> trust = Optional.empty();
     private Duration timeout = TIMEOUT;
     private Optional<Connection> connection = Optional.empty();
+    private Optional<String> keyspace = Optional.empty();
     private boolean toLeaders = true;
     private boolean patient = true;
     private boolean brief;
@@ -62,6 +63,15 @@ public final class AshlarClientBuilder {
     }
 
     /**
+     * The keyspace that has the keys; without it, the client uses those of {@code /v1/kv}. A keyspace other than {@code default} of
+     * a cluster with one shard refuses times to live, and every keyspace refuses locks.
+     */
+    public AshlarClientBuilder keyspace(String name) {
+        keyspace = Optional.of(name);
+        return this;
+    }
+
+    /**
      * Whether leaders are asked directly, when they can be reached; true by itself. One question for the cluster more.
      */
     public AshlarClientBuilder toLeaders(boolean directly) {
@@ -93,7 +103,9 @@ public final class AshlarClientBuilder {
 
     /** A client, to be closed. Asks nobody yet. */
     public AshlarClient build() {
-        Connection made = connection.orElseGet(() -> new Connection(Endpoints.parse(endpoints), token, trust, timeout));
+        Connection given =
+                connection.orElseGet(() -> new Connection(Endpoints.parse(endpoints), token, trust, timeout));
+        Connection made = keyspace.map(given::in).orElse(given);
         ApiClient api = brief ? ApiClient.brief(made) : patient ? ApiClient.patient(made) : ApiClient.impatient(made);
         return new AshlarClient(new Sender(made, api, toLeaders, gather));
     }

@@ -69,6 +69,25 @@ class RoutingTest {
     }
 
     @Test
+    void allKeysOfAKeyspaceGoToTheLeaderOfShardZero() {
+        String secondShard =
+                "{\"shard\":1,\"leader_replica\":1,\"replicas\":[{\"store\":\"store-0.aa\",\"replica\":1,\"kind\":\"voter\"}]}]}";
+        given.cluster(cluster(given.address(), other.address(), 2).strip().replaceFirst("]}$", "," + secondShard));
+        try (AshlarClient client = AshlarClient.builder()
+                .endpoints(given.url())
+                .keyspace("team-a")
+                .timeout(LONG)
+                .build()) {
+            await(() -> read(client).equals("other"));
+
+            for (int i = 0; i < 20; i++) {
+                assertThat(client.get("key" + i).orElseThrow().text()).isEqualTo("other");
+            }
+            assertThat(other.asked).allMatch(asked -> asked.uri().startsWith("/v1/keyspaces/team-a/kv/k"));
+        }
+    }
+
+    @Test
     void manyReadsAtOnceGoToAllVoters() throws Exception {
         given.cluster(cluster(given.address(), other.address(), 2));
         other.cluster(cluster(given.address(), other.address(), 2));

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -25,6 +26,7 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreMemory;
+import dev.ashlar.store.http.KeyspaceDirectory;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replica;
 
@@ -33,7 +35,7 @@ import dev.ashlar.store.replica.Replica;
  * have heard of a new keyspace yet, so the leader is asked before a name is refused.
  */
 @Singleton
-class EtcdBackends implements Backends {
+class EtcdBackends implements Backends, KeyspaceDirectory {
     private static final long ASK_EVERY_MS = 200;
 
     private final Vertx vertx;
@@ -47,6 +49,7 @@ class EtcdBackends implements Backends {
     private final EtcdBackend guest;
     private final Map<Integer, EtcdBackend> backends = new ConcurrentHashMap<>();
     private final Load load;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
     /** Names and numbers of the keyspaces as the leader has told them last, for a store without a settled replica. */
     private volatile Map<String, Integer> told = Map.of();
 
@@ -73,8 +76,11 @@ class EtcdBackends implements Backends {
         this.guest = backend(Keyspaces.DEFAULT, EtcdBackend.GUEST, load.strangers());
     }
 
-    /** Begins to follow the limits of the keyspaces, and to ask for revisions when watches need them. */
+    /** Begins to follow the limits of the keyspaces, and to ask for revisions when watches need them. May be repeated. */
     void start() {
+        if (isStarted.getAndSet(true)) {
+            return;
+        }
         vertx.setPeriodic(ASK_EVERY_MS, timer -> {
             Optional<Replica> replica = local.replica();
             if (replica.isPresent()) {
@@ -131,8 +137,7 @@ class EtcdBackends implements Backends {
     private Future<Backend> named(String name, Caller caller) {
         return number(name).transform(found -> {
             if (found.succeeded()) {
-                return Future.succeededFuture(backends.computeIfAbsent(
-                        found.result(), number -> backend(number, name, load.ofKeyspace(number))));
+                return Future.succeededFuture(backendOf(found.result(), name));
             }
             boolean isMissing =
                     found.cause() instanceof EtcdException refused && refused.error() == EtcdError.NO_KEYSPACE;
@@ -142,6 +147,40 @@ class EtcdBackends implements Backends {
                                     + ", and selects the keyspace " + EtcdException.quoted(name))
                             : found.cause());
         });
+    }
+
+    @Override
+    public Future<Entry> find(String name) {
+        if (!Keyspaces.isName(name)) {
+            return Future.failedFuture(Problems.of(EtcdError.BAD_KEYSPACE_NAME.exception()));
+        }
+        // Without etcd's port, nothing has started it.
+        start();
+        return number(name)
+                .map(number -> new Entry(number, backendOf(number, name)))
+                .recover(failed -> Future.failedFuture(notFound(name, failed)));
+    }
+
+    /** A missing keyspace is no 404, which clients take for a missing key. */
+    private static ApiException notFound(String name, Throwable failed) {
+        EtcdError error = failed instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE;
+        return switch (error) {
+            case NO_KEYSPACE ->
+                new ApiException(
+                        ErrorCode.CONFLICT,
+                        "there is no keyspace '" + name
+                                + "'. Nothing was changed; `ashlar keyspace ls` lists the keyspaces");
+            case TIMEOUT ->
+                new ApiException(
+                        ErrorCode.NO_LEADER,
+                        "this store cannot look up the keyspace at the moment. Nothing was changed",
+                        1_000);
+            default -> Problems.of(failed);
+        };
+    }
+
+    private EtcdBackend backendOf(int number, String name) {
+        return backends.computeIfAbsent(number, same -> backend(number, name, load.ofKeyspace(number)));
     }
 
     private EtcdBackend backend(int number, String name, Load share) {

@@ -38,7 +38,8 @@ import dev.ashlar.store.config.StoreMemory;
 public class AccessRoute {
     /**
      * What each route needs. A route that does not stand here needs an administrator. Keys and prefixes are decoded as
-     * the routes decode them, so that both speak of the same.
+     * the routes decode them, so that both speak of the same. The rows for keys also apply below
+     * {@code /v1/keyspaces/{name}}, with the grants for that keyspace.
      */
     public static final RuleTable RULES = RuleTable.of(AccessRoute::key, AccessRoute::prefix)
             .readKey("GET HEAD", "/v1/kv/{key}")

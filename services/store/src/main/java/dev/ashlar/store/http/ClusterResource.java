@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -12,9 +13,12 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 
 import io.smallrye.common.annotation.NonBlocking;
+import io.vertx.ext.web.Router;
+import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.cluster.ClusterView;
@@ -59,7 +63,13 @@ public class ClusterResource {
         this.access = access;
     }
 
+    static void register(@Observes Router router, Resources resources) {
+        resources.allow(router, "/v1/cluster", "GET, HEAD");
+    }
+
     @GET
+    @Operation(operationId = "cluster", summary = "The cluster as this store sees it")
+    @Tag(name = "cluster")
     @NonBlocking
     @Produces(MediaType.APPLICATION_JSON)
     public CompletionStage<ClusterView> cluster(

@@ -26,6 +26,7 @@ import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Protocol;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.FencingToken;
+import dev.ashlar.store.kv.KeyspaceRef;
 
 /**
  * One request for a key, on its way to exactly one answer: whoever comes second (a result after its deadline, a
@@ -36,6 +37,7 @@ final class Exchange extends Deadlines.Entry {
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Context context;
+    private final KeyspaceRef keyspace;
     private final String key;
     private final int shard;
     private Optional<WaitingRead> waiting = Optional.empty();
@@ -44,10 +46,11 @@ final class Exchange extends Deadlines.Entry {
 
     private boolean answered;
 
-    Exchange(HttpServerRequest request, Context context, String key, int shard) {
+    Exchange(HttpServerRequest request, Context context, KeyspaceRef keyspace, String key, int shard) {
         this.request = request;
         this.response = request.response();
         this.context = context;
+        this.keyspace = keyspace;
         this.key = key;
         this.shard = shard;
     }
@@ -58,6 +61,10 @@ final class Exchange extends Deadlines.Entry {
 
     HttpMethod method() {
         return request.method();
+    }
+
+    KeyspaceRef keyspace() {
+        return keyspace;
     }
 
     String key() {
@@ -101,7 +108,7 @@ final class Exchange extends Deadlines.Entry {
 
     /** The same request once more, for a read that waited. */
     Exchange again() {
-        return new Exchange(request, context, key, shard);
+        return new Exchange(request, context, keyspace, key, shard);
     }
 
     void waits(WaitingRead read) {

@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import java.util.Optional;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -15,6 +16,7 @@ import io.vertx.ext.web.RoutingContext;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.load.Admission;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
@@ -27,11 +29,12 @@ import dev.ashlar.store.kv.ContentTypes;
 import dev.ashlar.store.kv.Keys;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.watch.Feed;
+import dev.ashlar.store.watch.KeyspaceWatches;
 
 /**
- * {@code /v1/kv/{key}}: every request for a key that {@link PlainRequests} has not answered. Only the access filter and the admission run before it.
+ * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that {@link PlainRequests} has not answered. Only the access
+ * filter and the admission run before it.
  *
  * <ol>
  *   <li>Key: what follows {@code /v1/kv/} in the request line as it came; the normalized path would fold {@code //} and
@@ -47,11 +50,12 @@ public class KvRoute {
     private static final Set<String> PUT_PARAMETERS = Set.of("ttl");
 
     private final Vertx vertx;
-    private final ClusterMap map;
+    private final KeyScopes scopes;
     private final Reads reads;
     private final Writes writes;
     private final BodyReader bodies;
     private final Feed feed;
+    private final KeyspaceWatches watches;
     private final ConnectionDrain connectionDrain;
     private final AccessRoute access;
     private final RequestDeadlines deadlines;
@@ -59,11 +63,12 @@ public class KvRoute {
     @Inject
     KvRoute(
             Vertx vertx,
-            ClusterMap map,
+            KeyScopes scopes,
             Reads reads,
             Writes writes,
             Bodies bodies,
             Feed feed,
+            KeyspaceWatches watches,
             ConnectionDrain connectionDrain,
             AccessRoute access,
             RequestDeadlines deadlines) {
@@ -71,11 +76,12 @@ public class KvRoute {
         this.access = access;
         this.deadlines = deadlines;
         this.vertx = vertx;
-        this.map = map;
+        this.scopes = scopes;
         this.reads = reads;
         this.writes = writes;
         this.bodies = bodies.values();
         this.feed = feed;
+        this.watches = watches;
     }
 
     void register(@Observes Router router) {
@@ -87,13 +93,14 @@ public class KvRoute {
         if (connectionDrain.asked()) {
             request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
-        String path = request.path();
+        Optional<KeyspacePath> named = KeyspacePath.of(request.path());
+        String path = named.isEmpty() ? request.path() : named.get().plain();
         if (path == null || !path.startsWith(PREFIX)) {
             routing.next();
             return;
         }
         try {
-            dispatch(request, path);
+            dispatch(request, named, path);
         } catch (ApiException refused) {
             bodies.refuse(request, problem -> ProblemAnswer.send(request, problem), refused);
         } catch (RuntimeException bug) {
@@ -105,7 +112,7 @@ public class KvRoute {
         }
     }
 
-    private void dispatch(HttpServerRequest request, String path) {
+    private void dispatch(HttpServerRequest request, Optional<KeyspacePath> named, String path) {
         HttpMethod method = request.method();
         boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
         if (!read && !method.equals(HttpMethod.PUT) && !method.equals(HttpMethod.DELETE)) {
@@ -113,12 +120,13 @@ public class KvRoute {
             throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not a method of a key");
         }
         String key = key(path);
-        int shards = map.shards();
-        if (shards == 0) {
-            throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);
-        }
+        scopes.enter(request, named, scope -> serve(request, scope, key, read));
+    }
+
+    private void serve(HttpServerRequest request, KeyScope scope, String key, boolean read) {
+        int shards = scope.shards();
         Context context = vertx.getOrCreateContext();
-        Exchange exchange = new Exchange(request, context, key, ShardHash.shardOf(key, shards));
+        Exchange exchange = new Exchange(request, context, scope.keyspace(), key, ShardHash.shardOf(key, shards));
         if (!read) {
             exchange.fence().ifPresent(fence -> Fences.check(fence, exchange.shard(), shards));
         }
@@ -127,7 +135,7 @@ public class KvRoute {
             ReadOptions options = ReadOptions.parse(request.query(), conditions);
             deadlines.add(exchange, System.nanoTime());
             if (options.waitMs() > 0 && !exchange.isForwarded()) {
-                wait(exchange, context, options);
+                wait(exchange, scope, context, options);
             } else {
                 reads.read(exchange, options);
             }
@@ -135,15 +143,25 @@ public class KvRoute {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
                     "with an Idempotency-Key a write takes one condition: If-Match with one ETag or *, or If-None-Match: *");
-        } else if (method.equals(HttpMethod.PUT)) {
+        } else if (request.method().equals(HttpMethod.PUT)) {
             put(exchange, conditions.precondition());
         } else {
             delete(exchange, conditions.precondition());
         }
     }
 
-    private void wait(Exchange exchange, Context context, ReadOptions options) {
-        WaitingRead.start(vertx, context, feed, exchange, options, first -> reads.read(first, options), next -> {
+    private void wait(Exchange exchange, KeyScope scope, Context context, ReadOptions options) {
+        WaitingRead.Changes changes = scope.keyspace().isKeyTable()
+                ? (ready, changed, ended) -> feed.listen(exchange.key(), false, context, ready, changed)::close
+                : (ready, changed, ended) -> watches.listen(
+                        scope.keyspace(),
+                        scope.backend().orElseThrow(),
+                        exchange.key(),
+                        context,
+                        ready,
+                        changed,
+                        ended);
+        WaitingRead.start(vertx, changes, exchange, options, first -> reads.read(first, options), next -> {
             deadlines.add(next, System.nanoTime());
             // The token may have gone while it waited.
             access.refusalNow(next.request(), next.request().path())
@@ -159,6 +177,7 @@ public class KvRoute {
         String contentType = given == null ? ContentTypes.DEFAULT : given;
         // Everything but the value is checked before the value is read.
         KvCommand.Put empty = new KvCommand.Put(exchange.key(), new byte[0], contentType, precondition, ttlMs);
+        exchange.keyspace().check(empty, exchange.fence());
         bodies.read(
                 request,
                 value ->

@@ -14,6 +14,7 @@ import io.vertx.core.http.HttpServerRequest;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.RequestDeadlines;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 
@@ -75,7 +76,7 @@ public class LeaderReads {
     }
 
     private Exchange exchange(HttpServerRequest request, String name, int shard) {
-        Exchange exchange = new Exchange(request, vertx.getOrCreateContext(), name, shard);
+        Exchange exchange = new Exchange(request, vertx.getOrCreateContext(), KeyspaceRef.KEY_TABLE, name, shard);
         deadlines.add(exchange, System.nanoTime());
         return exchange;
     }

@@ -162,11 +162,14 @@ public class Reads {
             return false;
         }
         try {
-            Optional<Item> item = replica.kv().get(exchange.key());
+            Optional<Item> item = replica.kv().keys(exchange.keyspace()).get(exchange.key());
             if (item.isEmpty() || item.get().expiresAtMs() == 0) {
                 answer(exchange, read.options(), replica, item);
                 return true;
             }
+        } catch (ApiException refused) {
+            exchange.fail(refused);
+            return true;
         } catch (IOException unreadable) {
             LOG.errorf("shard %d cannot be read: %s", exchange.shard(), unreadable.getMessage());
         }
@@ -193,6 +196,8 @@ public class Reads {
         }
         try {
             source.answer(exchange, options, replica);
+        } catch (ApiException refused) {
+            exchange.fail(refused);
         } catch (IOException unreadable) {
             LOG.errorf("shard %d cannot be read: %s", exchange.shard(), unreadable.getMessage());
             exchange.fail(new ApiException(
@@ -206,12 +211,17 @@ public class Reads {
         if (isClosed(exchange, replica)) {
             exchange.fail(KeyTableStatus.closedError());
         } else {
-            answer(exchange, options, replica, replica.kv().get(exchange.key()));
+            answer(
+                    exchange,
+                    options,
+                    replica,
+                    replica.kv().keys(exchange.keyspace()).get(exchange.key()));
         }
     }
 
     private static boolean isClosed(Exchange exchange, Replica replica) {
         return replica.kv().keyTable().isClosed()
+                && exchange.keyspace().isKeyTable()
                 && !exchange.request().headers().contains(Headers.RESTORE);
     }
 
@@ -238,8 +248,10 @@ public class Reads {
         if (waits || !exchange.claim()) {
             return;
         }
-        HttpServerResponse response =
-                exchange.head(has ? 304 : 200, membership.name(), replica.kv().revision());
+        HttpServerResponse response = exchange.head(
+                has ? 304 : 200,
+                membership.name(),
+                replica.kv().keys(exchange.keyspace()).revision());
         response.headers().set(Headers.CONSISTENCY, consistency).set(HttpHeaders.ETAG, Writes.etag(item.revision()));
         if (item.expiresAtMs() != 0) {
             response.headers().set(Headers.EXPIRES_IN_MS, Long.toString(leftMs(item, replica)));

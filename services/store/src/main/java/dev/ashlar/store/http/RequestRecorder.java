@@ -13,6 +13,7 @@ import io.vertx.ext.web.RoutingContext;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.state.Keyspaces;
@@ -43,7 +44,7 @@ class RequestRecorder {
         HttpServerRequest request = routing.request();
         String path = Objects.requireNonNullElse(request.path(), "");
         long startNanos = System.nanoTime();
-        Kind kind = Kind.of(request.method(), path);
+        Kind kind = Kind.of(request.method(), KeyspacePath.plain(path));
         boolean isShort =
                 kind.isShort() && (request.query() == null || !request.query().contains("wait="));
         routing.addHeadersEndHandler(head -> {
@@ -73,7 +74,10 @@ class RequestRecorder {
                 "http",
                 request.method().name(),
                 path,
-                Keyspaces.DEFAULT_NAME,
+                KeyspacePath.of(path)
+                        .map(KeyspacePath::keyspace)
+                        .filter(Keyspaces::isName)
+                        .orElse(Keyspaces.DEFAULT_NAME),
                 prefix(request),
                 Actor.of(access, request),
                 name -> Objects.requireNonNullElse(request.getHeader(name), ""));

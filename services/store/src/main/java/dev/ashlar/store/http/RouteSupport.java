@@ -1,7 +1,7 @@
 package dev.ashlar.store.http;
 
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import jakarta.inject.Inject;
@@ -56,19 +56,23 @@ public class RouteSupport {
 
     /** Registers calls with these methods, separated by commas and blanks. */
     public void on(Router router, String path, String methods, BiConsumer<HttpServerRequest, String> handler) {
-        Set<String> permitted = Set.of(methods.split(", "));
         router.route(path).order(ORDER).handler(routing -> {
             HttpServerRequest request = routing.request();
             guarded(request, () -> {
-                if (!permitted.contains(request.method().name())) {
-                    request.response().putHeader(HttpHeaders.ALLOW, methods);
-                    throw new ApiException(
-                            ErrorCode.METHOD_NOT_ALLOWED,
-                            request.method() + " is not a method of " + path.replace(":name", "{name}"));
-                }
+                checkMethod(request, path, methods);
                 handler.accept(request, routing.pathParam("name"));
             });
         });
+    }
+
+    /** Throws {@code method_not_allowed} for a method that is not in a list, which is separated by commas and blanks. */
+    static void checkMethod(HttpServerRequest request, String path, String methods) {
+        if (!List.of(methods.split(", ")).contains(request.method().name())) {
+            request.response().putHeader(HttpHeaders.ALLOW, methods);
+            throw new ApiException(
+                    ErrorCode.METHOD_NOT_ALLOWED,
+                    request.method() + " is not a method of " + path.replace(":name", "{name}"));
+        }
     }
 
     /** Registers a call whose path ends with a name, which is a key like any other and may contain anything. */

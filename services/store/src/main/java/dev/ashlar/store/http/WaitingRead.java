@@ -1,12 +1,6 @@
 package dev.ashlar.store.http;
 
-import java.util.Optional;
-
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-
-import dev.ashlar.store.watch.Feed;
-import dev.ashlar.store.watch.Listener;
 
 /**
  * A read that waits for a change ({@code ?wait=}), at the store that the client asked.
@@ -27,11 +21,20 @@ final class WaitingRead {
         void read(Exchange exchange);
     }
 
+    /** Source of the changes of the key. */
+    interface Changes {
+        /**
+         * Runs {@code ready} once, when no later change can be missed, then {@code changed} after each change, and {@code ended} if
+         * it cannot go on. All run in later tasks of the request's event loop. Returns what stops it.
+         */
+        Runnable listen(Runnable ready, Runnable changed, Runnable ended);
+    }
+
     private final Vertx vertx;
     private final Reader reader;
     private final ReadOptions options;
     private Exchange exchange;
-    private Optional<Listener> listener = Optional.empty();
+    private Runnable stopListening = () -> {};
     private long timer;
     private boolean parked;
     private boolean changed;
@@ -50,12 +53,10 @@ final class WaitingRead {
      * @param once reads for {@code first}, which has its deadline already
      * @param reader reads for those after it
      */
-    static void start(
-            Vertx vertx, Context context, Feed feed, Exchange first, ReadOptions options, Reader once, Reader reader) {
+    static void start(Vertx vertx, Changes changes, Exchange first, ReadOptions options, Reader once, Reader reader) {
         WaitingRead waiting = new WaitingRead(vertx, first, options, reader);
         first.waits(waiting);
-        waiting.listener =
-                Optional.of(feed.listen(first.key(), false, context, () -> once.read(first), waiting::changed));
+        waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
         // Not the end handler: it is that of the admission. Whoever answers closes this, see Exchange.claim.
         first.request().response().closeHandler(gone -> waiting.close());
@@ -100,6 +101,6 @@ final class WaitingRead {
     /** It is answered, or nobody waits any more. */
     void close() {
         vertx.cancelTimer(timer);
-        listener.ifPresent(Listener::close);
+        stopListening.run();
     }
 }

@@ -41,7 +41,7 @@ public class Writes {
     private void write(Exchange exchange, KvCommand command, long beganNanos) {
         CommandCall call;
         try {
-            call = new CommandCall(command, exchange.idempotencyKey(), exchange.fence());
+            call = new CommandCall(command, exchange.idempotencyKey(), exchange.fence(), exchange.keyspace());
         } catch (ApiException refused) {
             exchange.fail(refused);
             return;

@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -71,7 +72,7 @@ final class IdempotencyWindow {
 
     /** Returns the first answer to this request, a refusal when the key was used for another request, or nothing. */
     Optional<KvResult> recall(KvEnvelope envelope, long timeMs) throws IOException {
-        Optional<Answer> answer = answer(Rows.key(Rows.ANSWER, envelope.idempotencyKey()));
+        Optional<Answer> answer = answer(row(name(envelope)));
         if (answer.isEmpty() || answer.get().atMs() + windowMs <= timeMs) {
             return Optional.empty();
         }
@@ -99,7 +100,12 @@ final class IdempotencyWindow {
                 || isRejected(result, ErrorCode.RESTORING);
         boolean lockLost = envelope.format() >= 2 && isRejected(result, ErrorCode.FENCED);
         boolean harmless = envelope.command() instanceof KvCommand.Txn txn && txn.readsOnly();
-        return !tryAgain && !lockLost && !harmless;
+        // A keyspace that is closed now may be open for the retry.
+        boolean closed = !envelope.keyspace().isKeyTable()
+                && (isRejected(result, ErrorCode.CONFLICT)
+                        || isRejected(result, ErrorCode.FORBIDDEN)
+                        || isRejected(result, ErrorCode.NO_LEADER));
+        return !tryAgain && !lockLost && !harmless && !closed;
     }
 
     private static boolean isRejected(KvResult result, ErrorCode code) {
@@ -119,18 +125,35 @@ final class IdempotencyWindow {
         while (number + places - counters.firstAnswer > answersMax) {
             forgetOldest(counters);
         }
-        table.put(Rows.key(Rows.ANSWER, envelope.idempotencyKey()), row);
-        table.put(Rows.answerOrder(number), order(counters.timeMs, envelope.idempotencyKey()));
+        byte[] name = name(envelope);
+        table.put(row(name), row);
+        table.put(Rows.answerOrder(number), order(counters.timeMs, name));
         for (long empty = number + 1; empty < number + places; empty++) {
-            table.put(Rows.answerOrder(empty), order(counters.timeMs, ""));
+            table.put(Rows.answerOrder(empty), order(counters.timeMs, new byte[0]));
         }
         counters.nextAnswer += places;
     }
 
-    private static byte[] order(long atMs, String idempotencyKey) {
+    /** The idempotency key. That of a keyspace begins with a byte that no UTF-8 has, and the number of the keyspace. */
+    private static byte[] name(KvEnvelope envelope) {
+        byte[] key = envelope.idempotencyKey().getBytes(StandardCharsets.UTF_8);
+        return envelope.keyspace().isKeyTable()
+                ? key
+                : ByteBuffer.allocate(1 + Integer.BYTES + key.length)
+                        .put((byte) 0xff)
+                        .putInt(envelope.keyspace().number())
+                        .put(key)
+                        .array();
+    }
+
+    private static byte[] row(byte[] name) {
+        return ByteBuffer.allocate(1 + name.length).put(Rows.ANSWER).put(name).array();
+    }
+
+    private static byte[] order(long atMs, byte[] name) {
         ByteWriter order = new ByteWriter(48);
         order.varint(atMs);
-        order.block(idempotencyKey.getBytes(StandardCharsets.UTF_8));
+        order.block(name);
         return order.toBytes();
     }
 
@@ -138,9 +161,9 @@ final class IdempotencyWindow {
         long number = counters.firstAnswer++;
         ByteReader order = order(number);
         order.varint();
-        String idempotencyKey = order.textOrEmpty(Integer.MAX_VALUE);
-        if (!idempotencyKey.isEmpty()) {
-            byte[] key = Rows.key(Rows.ANSWER, idempotencyKey);
+        byte[] name = order.block(Integer.MAX_VALUE);
+        if (name.length > 0) {
+            byte[] key = row(name);
             Optional<Answer> answer = answer(key);
             if (answer.isPresent() && answer.get().number() == number) {
                 table.delete(key);

@@ -103,7 +103,7 @@ final class KeyCommands implements TxnRun.Writes {
      * ({@link NarrowRange}), and for requests without an idempotency key they propose a {@link RangeEntry}.
      */
     KvResult deleteRange(KvCommand.DeleteRange range) throws IOException {
-        long boundary = range.boundary() == 0 ? log.revision() : range.boundary();
+        long boundary = range.boundary() == 0 ? store.revision() : range.boundary();
         RangeMatches found = RangeMatches.find(store.keys(), range);
         for (KvCommand.DeleteKeys.Key match : found.matches()) {
             store.delete(match.name());

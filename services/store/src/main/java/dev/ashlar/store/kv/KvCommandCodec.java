@@ -9,12 +9,18 @@ import dev.ashlar.common.error.ApiException;
 
 /**
  * Encoding of commands in the log:
- * {@code format, flags, varint stamp, [idempotency key, hash], [lock, token], type, body}. Every command has exactly
- * one encoding. Decoding is strict and never throws: unknown bytes give an empty result, the same on every replica.
+ * {@code format, flags, varint stamp, [idempotency key, hash], [lock, token], [keyspace], type, body}. Every command has
+ * exactly one encoding. Decoding is strict and never throws: unknown bytes give an empty result, the same on every replica.
  */
 final class KvCommandCodec {
     private static final int FLAG_IDEMPOTENT = 1;
     private static final int FLAG_FENCED = 2;
+
+    /** From data format 4 on. */
+    private static final int FLAG_KEYSPACE = 4;
+
+    /** Only with {@link #FLAG_KEYSPACE}. */
+    private static final int FLAG_TOKEN = 8;
 
     private static final int TYPE_PUT = 1;
     private static final int TYPE_DELETE = 2;
@@ -42,7 +48,10 @@ final class KvCommandCodec {
         boolean fenced = envelope.fence().isPresent();
         ByteWriter out = new ByteWriter(expectedBytes(envelope));
         out.one(envelope.format());
-        out.one((idempotent ? FLAG_IDEMPOTENT : 0) | (fenced ? FLAG_FENCED : 0));
+        KeyspaceRef keyspace = envelope.keyspace();
+        out.one((idempotent ? FLAG_IDEMPOTENT : 0)
+                | (fenced ? FLAG_FENCED : 0)
+                | (keyspace.isKeyTable() ? 0 : FLAG_KEYSPACE | (keyspace.hasToken() ? FLAG_TOKEN : 0)));
         out.varint(envelope.stampMs());
         if (idempotent) {
             out.text(envelope.idempotencyKey());
@@ -51,6 +60,9 @@ final class KvCommandCodec {
         if (fenced) {
             out.text(envelope.fence().get().lock());
             out.varint(envelope.fence().get().token());
+        }
+        if (!keyspace.isKeyTable()) {
+            out.varint(keyspace.number());
         }
         body(out, envelope.command());
         return out.toBytes();
@@ -79,14 +91,19 @@ final class KvCommandCodec {
         long hash = idempotent ? in.fixed64() : 0;
         String lock = fenced ? in.text(Limits.KEY_BYTES_MAX) : "";
         long token = fenced ? in.varint() : 0;
-        if (in.bad() || flags > (FLAG_IDEMPOTENT | FLAG_FENCED)) {
+        boolean inKeyspace = (flags & FLAG_KEYSPACE) != 0 && format >= KeyTableStatus.FORMAT;
+        long number = inKeyspace ? in.varint() : 0;
+        int known = FLAG_IDEMPOTENT | FLAG_FENCED | (inKeyspace ? FLAG_KEYSPACE | FLAG_TOKEN : 0);
+        if (in.bad() || (flags & ~known) != 0 || number < 0 || number > Integer.MAX_VALUE) {
             return Optional.empty();
         }
         try {
             Optional<FencingToken> fence = fenced ? Optional.of(new FencingToken(lock, token)) : Optional.empty();
+            KeyspaceRef keyspace =
+                    inKeyspace ? new KeyspaceRef((int) number, (flags & FLAG_TOKEN) != 0) : KeyspaceRef.KEY_TABLE;
             Optional<KvCommand> command = command(in);
             return command.isPresent() && in.finished()
-                    ? Optional.of(new KvEnvelope(command.get(), format, stampMs, idempotencyKey, hash, fence))
+                    ? Optional.of(new KvEnvelope(command.get(), format, stampMs, idempotencyKey, hash, fence, keyspace))
                     : Optional.empty();
         } catch (ApiException outOfLimits) {
             return Optional.empty();
@@ -281,6 +298,9 @@ final class KvCommandCodec {
                 + envelope.fence()
                         .map(fence -> ByteWriter.textBytes(fence.lock()) + ByteWriter.varintBytes(fence.token()))
                         .orElse(0)
+                + (envelope.keyspace().isKeyTable()
+                        ? 0
+                        : ByteWriter.varintBytes(envelope.keyspace().number()))
                 + expectedBytes(envelope.command());
     }
 

@@ -16,6 +16,7 @@ import dev.ashlar.common.disk.DataDirectory;
  * @param requestHash hash of the command when there is an idempotency key, otherwise 0. It reveals a client that uses
  *     the same key for another request
  * @param fence fencing token of the lock that the writer claims to hold; checked when the command is applied
+ * @param keyspace keys that the command is for
  */
 record KvEnvelope(
         KvCommand command,
@@ -23,7 +24,8 @@ record KvEnvelope(
         long stampMs,
         String idempotencyKey,
         long requestHash,
-        Optional<FencingToken> fence) {
+        Optional<FencingToken> fence,
+        KeyspaceRef keyspace) {
     /** Format that every version reads. */
     static final int FORMAT_FIRST = 1;
 
@@ -35,6 +37,32 @@ record KvEnvelope(
         if (stampMs < 0) {
             throw new IllegalArgumentException("a stamp is not negative: " + stampMs);
         }
+        keyspace.check(command, fence);
+    }
+
+    /** An envelope for the key table. */
+    KvEnvelope(
+            KvCommand command,
+            int format,
+            long stampMs,
+            String idempotencyKey,
+            long requestHash,
+            Optional<FencingToken> fence) {
+        this(command, format, stampMs, idempotencyKey, requestHash, fence, KeyspaceRef.KEY_TABLE);
+    }
+
+    /** The same command for a keyspace. Only data format 4 has such commands, so older versions cannot read it. */
+    KvEnvelope in(KeyspaceRef other) {
+        return other.isKeyTable()
+                ? this
+                : new KvEnvelope(
+                        command,
+                        Math.max(format, KeyTableStatus.FORMAT),
+                        stampMs,
+                        idempotencyKey,
+                        requestHash,
+                        fence,
+                        other);
     }
 
     static KvEnvelope of(KvCommand command, long stampMs, Optional<String> idempotencyKey) {

@@ -25,13 +25,16 @@ public final class KvFrames {
     private static final int LEASES = 4;
 
     /** Command that another store has sent. */
-    public record Sent(KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence) {}
+    public record Sent(
+            KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence, KeyspaceRef keyspace) {}
 
     private KvFrames() {}
 
     /** Encodes a command. The leader that receives it adds the stamp and the format. */
-    public static byte[] command(KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence) {
-        return KvCommandCodec.encode(KvEnvelope.of(command, KvEnvelope.FORMAT_FIRST, 0, idempotencyKey, fence));
+    public static byte[] command(
+            KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence, KeyspaceRef keyspace) {
+        return KvCommandCodec.encode(KvEnvelope.of(command, KvEnvelope.FORMAT_FIRST, 0, idempotencyKey, fence)
+                .in(keyspace));
     }
 
     public static Optional<Sent> readCommand(byte[] bytes) {
@@ -39,7 +42,8 @@ public final class KvFrames {
                 .map(read -> new Sent(
                         read.command(),
                         Optional.of(read.idempotencyKey()).filter(key -> !key.isEmpty()),
-                        read.fence()));
+                        read.fence(),
+                        read.keyspace()));
     }
 
     public static byte[] result(KvResult result) {

@@ -12,12 +12,11 @@ import dev.ashlar.store.keyspace.KeyspaceReader;
  * {@link IOException} means a fault of the disk, or that the replica is closed. While a restore has closed the keys,
  * reads of several keys throw an {@code ApiException}; the caller of {@link #get} checks {@link #keyTable} itself.
  */
-public interface KvReader extends KeyspaceReader {
-    /**
-     * Returns the item of a key, which expires with its ttl or its lease. This takes microseconds when the item is in memory,
-     * otherwise a read of the disk.
-     */
-    Optional<Item> get(String key) throws IOException;
+public interface KvReader extends KeyReader, KeyspaceReader {
+    /** The reader of a keyspace's keys. This object itself reads the key table. */
+    default KeyReader keys(KeyspaceRef keyspace) {
+        return keyspace.isKeyTable() ? this : new KeyspaceKeys(this, keyspace);
+    }
 
     /**
      * Returns the holder of a lock; empty when the lock is free. {@code nowMs}, by the leader's clock, only affects the
@@ -30,21 +29,6 @@ public interface KvReader extends KeyspaceReader {
      * {@link #lockHolder}.
      */
     KvResult.HeldLocks heldLocks(KvCommand.FindLocks question, long nowMs) throws IOException;
-
-    /** Reads one page: at most {@code bytesMax} bytes of keys and values, or a single larger item. */
-    ScanPage scan(ScanRequest request, int bytesMax) throws IOException;
-
-    /**
-     * Finds the keys for one part of a range deletion: at most as many keys and bytes as its log entry may have. Passes
-     * over tombstones.
-     */
-    RangeKeys rangeKeys(KvCommand.DeleteRange range) throws IOException;
-
-    /** Runs a transaction that changes nothing, on the keys at one moment. */
-    KvResult read(KvCommand.Txn txn) throws IOException;
-
-    /** Revision of the shard: that of the last mutation that readers can see. */
-    long revision();
 
     /**
      * Reads the mutations after a revision, as far as they are applied here: at most {@code bytesMax} bytes, or a

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -207,6 +208,9 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     }
 
     private KvResult execute(KvEnvelope envelope) throws IOException {
+        if (!envelope.keyspace().isKeyTable()) {
+            return executeInKeyspace(envelope);
+        }
         if (envelope.fence().isPresent()) {
             Optional<KvResult> refusal = locks.refusal(envelope.fence().get(), counters.timeMs);
             if (refusal.isPresent()) {
@@ -214,21 +218,35 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
             }
         }
         Optional<KvResult> closed = keys.refusal(envelope.command());
-        if (closed.isPresent()) {
-            return closed.get();
+        return closed.isPresent() ? closed.get() : execute(envelope, keys.store(), keys.commands());
+    }
+
+    /** {@link KeyspaceRef#check} has refused the commands that are not about keys. */
+    private KvResult executeInKeyspace(KvEnvelope envelope) throws IOException {
+        KeyStore store;
+        try {
+            store = keys.storeOf(envelope.keyspace());
+        } catch (ApiException closed) {
+            return new KvResult.Rejected(closed.code(), closed.getMessage());
         }
+        KeyCommands commands = keys.commandsOf(store);
+        Optional<KvResult> full = commands.refusal(envelope.command());
+        KvResult result = full.isPresent() ? full.get() : execute(envelope, store, commands);
+        store.endCommand();
+        keyspaceChanged(envelope.keyspace().number());
+        return result;
+    }
+
+    private KvResult execute(KvEnvelope envelope, KeyStore store, KeyCommands commands) throws IOException {
         return switch (envelope.command()) {
-            case KvCommand.Put put -> keys.commands().put(put);
-            case KvCommand.Delete delete -> keys.commands().delete(delete);
-            case KvCommand.Expire expire -> keys.commands().expire(expire);
+            case KvCommand.Put put -> commands.put(put);
+            case KvCommand.Delete delete -> commands.delete(delete);
+            case KvCommand.Expire expire -> commands.expire(expire);
             case KvCommand.Txn txn ->
                 transactions.run(
-                        txn,
-                        keys.store().keys(),
-                        keys.commands(),
-                        !envelope.idempotencyKey().isEmpty() && !txn.readsOnly());
-            case KvCommand.DeleteRange range -> keys.commands().deleteRange(range);
-            case KvCommand.DeleteKeys deletion -> keys.commands().deleteKeys(deletion);
+                        txn, store.keys(), commands, !envelope.idempotencyKey().isEmpty() && !txn.readsOnly());
+            case KvCommand.DeleteRange range -> commands.deleteRange(range);
+            case KvCommand.DeleteKeys deletion -> commands.deleteKeys(deletion);
             case KvCommand.Lock lock -> locks.lock(lock, counters);
             case KvCommand.Unlock unlock -> locks.unlock(unlock, counters);
             case KvCommand.ExpireLock expire -> locks.expire(expire, counters);

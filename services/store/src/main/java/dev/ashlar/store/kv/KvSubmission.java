@@ -43,9 +43,11 @@ public final class KvSubmission implements Command {
             long nowMs,
             Optional<String> idempotencyKey,
             Optional<FencingToken> fence,
+            KeyspaceRef keyspace,
             KvCallback callback) {
         int known = Math.min(format, KvEnvelope.FORMAT_MAX);
-        return new KvSubmission(KvEnvelope.of(command, known, nowMs, idempotencyKey, fence), callback);
+        return new KvSubmission(
+                KvEnvelope.of(command, known, nowMs, idempotencyKey, fence).in(keyspace), callback);
     }
 
     /**
@@ -60,6 +62,7 @@ public final class KvSubmission implements Command {
             int format,
             long nowMs,
             String idempotencyKey,
+            KeyspaceRef keyspace,
             KvCallback callback) {
         Keys.checkIdempotencyKey(idempotencyKey);
         KvEnvelope envelope = new KvEnvelope(
@@ -69,7 +72,7 @@ public final class KvSubmission implements Command {
                 idempotencyKey,
                 KvCommandCodec.hash(range),
                 Optional.empty());
-        return new KvSubmission(envelope, callback);
+        return new KvSubmission(envelope.in(keyspace), callback);
     }
 
     /** Returns the submitted command. */

@@ -22,9 +22,10 @@ public final class RangeEntry implements Command {
     private int missing;
     private long deleted;
     private Optional<Failure> failure = Optional.empty();
+    private Optional<KvResult> refusal = Optional.empty();
 
     /** @param callback gets {@link KvResult.RangeDeleted} */
-    public RangeEntry(RangeKeys found, int format, long nowMs, KvCallback callback) {
+    public RangeEntry(RangeKeys found, int format, long nowMs, KeyspaceRef keyspace, KvCallback callback) {
         this.callback = callback;
         this.found = found;
         int known = Math.min(format, KvEnvelope.FORMAT_MAX);
@@ -33,7 +34,8 @@ public final class RangeEntry implements Command {
                         ? List.of(new KvCommand.DeleteKeys(found.keys()))
                         : found.deletions();
         for (KvCommand deletion : deletions) {
-            add(KvEnvelope.of(deletion, known, nowMs, Optional.empty(), Optional.empty()));
+            add(KvEnvelope.of(deletion, known, nowMs, Optional.empty(), Optional.empty())
+                    .in(keyspace));
         }
         missing = parts.size();
     }
@@ -45,7 +47,7 @@ public final class RangeEntry implements Command {
                 switch (result) {
                     case KvResult.Deleted _ -> deleted++;
                     case KvResult.RangeDeleted part -> deleted += part.deleted();
-                    case KvResult.Rejected _ -> failure = failure.or(() -> Optional.of(Failure.OVERLOADED));
+                    case KvResult.Rejected rejected -> refusal = Optional.of(rejected);
                     default -> {}
                 }
                 onPartDone();
@@ -66,7 +68,8 @@ public final class RangeEntry implements Command {
         if (failure.isPresent()) {
             callback.failed(failure.get());
         } else {
-            callback.applied(new KvResult.RangeDeleted(deleted, found.boundary(), found.lastKey()));
+            callback.applied(
+                    refusal.orElseGet(() -> new KvResult.RangeDeleted(deleted, found.boundary(), found.lastKey())));
         }
     }
 

@@ -34,6 +34,7 @@ final class ShardKeys {
     private Optional<KeyTableRow> row;
 
     private Optional<MvccKeyspace> table = Optional.empty();
+    private Keyspaces keyspaces;
     private KeyStore store;
     private KeyCommands commands;
 
@@ -68,12 +69,21 @@ final class ShardKeys {
         return commands;
     }
 
+    /** Opens another keyspace for one command. Throws an {@link ApiException} when the command may not use it now. */
+    KeyStore storeOf(KeyspaceRef keyspace) {
+        return KeyspaceStore.open(keyspaces, keyspace, log.timeMs());
+    }
+
+    KeyCommands commandsOf(KeyStore other) {
+        return new KeyCommands(other, log);
+    }
+
     KeyTableStatus status() {
         return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE));
     }
 
     private void open() throws IOException {
-        Keyspaces keyspaces = row.isEmpty() ? older.keyspaces(rows) : Keyspaces.load(rows);
+        keyspaces = row.isEmpty() ? older.keyspaces(rows) : Keyspaces.load(rows);
         if (row.isEmpty()) {
             store = older.store(rows, keyspaces, log);
         } else {

@@ -15,7 +15,7 @@ import dev.ashlar.etcd.state.RowKeys;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.etcd.state.Versions;
 
-/** The keys of {@code /v1/kv} in the key table: the newest versions of a keyspace. */
+/** The keys of the HTTP API in the key table or in another keyspace: its newest versions. */
 final class TableSource implements KeySource {
     /** The end of a key whose lease is being revoked. */
     static final long ENDED_MS = 1;
@@ -30,13 +30,25 @@ final class TableSource implements KeySource {
     }
 
     private final Table table;
-    private final KeyTableRow keyTable;
+
+    /** The ETag of a key that {@code /v1/kv} has not numbered; 0 outside the key table, where ETags are revisions of the keyspace. */
+    private final long firstSequence;
+
     private final RowKeys rows;
 
     TableSource(Table table, KeyTableRow keyTable) {
+        this(table, keyTable.getKeyspace(), keyTable.getFirstSequence());
+    }
+
+    private TableSource(Table table, int number, long firstSequence) {
         this.table = table;
-        this.keyTable = keyTable;
-        this.rows = new RowKeys(keyTable.getKeyspace());
+        this.firstSequence = firstSequence;
+        this.rows = new RowKeys(number);
+    }
+
+    /** The keys of a keyspace that is not the key table. The caller has checked that it is not being restored. */
+    static TableSource ofKeyspace(Table table, int number) {
+        return new TableSource(table, number, 0);
     }
 
     @Override
@@ -74,7 +86,7 @@ final class TableSource implements KeySource {
 
     /** While a backup is being restored, {@code /v1/kv} sees only the keys that it has written. */
     private boolean isRestoring() throws IOException {
-        return Keyspace.counters(table, keyTable.getKeyspace()).getRestoring();
+        return firstSequence != 0 && Keyspace.counters(table, rows.keyspace()).getRestoring();
     }
 
     @Override
@@ -104,7 +116,10 @@ final class TableSource implements KeySource {
     }
 
     ItemMeta meta(KeyVersion version) {
-        long revision = version.getSequence() == 0 ? keyTable.getFirstSequence() : version.getSequence();
+        if (firstSequence == 0) {
+            return new ItemMeta(version.getModRevision(), version.getCreateRevision(), 0);
+        }
+        long revision = version.getSequence() == 0 ? firstSequence : version.getSequence();
         long created = version.getCreateSequence() == 0 ? revision : version.getCreateSequence();
         return new ItemMeta(revision, created, version.getExpiresAtMs());
     }

@@ -56,7 +56,7 @@ final class WatchCursor {
         if (tag != clusterId.hashCode()) {
             throw new ApiException(
                     ErrorCode.COMPACTED,
-                    "the cursor belongs to another cluster (this one may be restored from a backup). Read the current "
+                    "the cursor belongs to another keyspace or cluster (this one may be restored from a backup). Read the current "
                             + "state and watch from there");
         }
         long[] revisions = new long[shards];

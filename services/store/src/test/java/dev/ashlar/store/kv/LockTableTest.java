@@ -47,6 +47,7 @@ class LockTableTest {
                 kv.nowMs,
                 idempotencyKey,
                 Optional.of(new FencingToken("l", token)),
+                KeyspaceRef.KEY_TABLE,
                 new KvCallback() {
                     @Override
                     public void applied(KvResult result) {

@@ -33,7 +33,7 @@ class NarrowRangeTest {
 
     private static KvSubmission submission(
             KvCommand.DeleteRange range, RangeKeys found, long nowMs, String idempotencyKey, List<KvResult> results) {
-        return KvSubmission.ofRange(range, found, 2, nowMs, idempotencyKey, new KvCallback() {
+        return KvSubmission.ofRange(range, found, 2, nowMs, idempotencyKey, KeyspaceRef.KEY_TABLE, new KvCallback() {
             @Override
             public void applied(KvResult result) {
                 results.add(result);

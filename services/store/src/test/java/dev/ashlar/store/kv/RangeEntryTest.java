@@ -33,7 +33,7 @@ class RangeEntryTest {
 
     private KvResult apply(RangeKeys found) throws IOException {
         List<KvResult> results = new ArrayList<>();
-        RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, new KvCallback() {
+        RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KeyspaceRef.KEY_TABLE, new KvCallback() {
             @Override
             public void applied(KvResult result) {
                 results.add(result);
@@ -73,7 +73,7 @@ class RangeEntryTest {
             RangeKeys found = large.shard.rangeKeys(ALL);
             assertThat(found.deletions()).hasSize(1);
             long searchNanos = ShardOfTombstones.cpuNanos(() -> large.shard.rangeKeys(ALL));
-            RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KvCallback.NOBODY);
+            RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
 
             long applyNanos = ShardOfTombstones.cpuNanos(() -> large.apply(entry.parts()));
 
@@ -109,7 +109,8 @@ class RangeEntryTest {
     @Test
     void otherReplicasApplyTheSame() throws IOException {
         kv.apply(KvFixture.put("p/1", "x"), KvFixture.put("p/2", "x"));
-        RangeEntry entry = new RangeEntry(kv.shard.rangeKeys(ALL), 2, kv.nowMs, KvCallback.NOBODY);
+        RangeEntry entry =
+                new RangeEntry(kv.shard.rangeKeys(ALL), 2, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
         try (KvStateMachine follower = kv.open("follower")) {
             KvSubmission one = kv.submission(KvFixture.put("p/1", "x"), Optional.empty(), new ArrayList<>());
             KvSubmission two = kv.submission(KvFixture.put("p/2", "x"), Optional.empty(), new ArrayList<>());

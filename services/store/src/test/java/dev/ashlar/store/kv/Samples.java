@@ -112,7 +112,7 @@ final class Samples {
                 nowMs += random.nextInt(600) - 200;
                 Optional<String> id =
                         random.nextInt(3) == 0 ? Optional.of("id" + random.nextInt(12)) : Optional.empty();
-                entry.add(KvSubmission.of(command(), format, nowMs, id, fence(), callback));
+                entry.add(KvSubmission.of(command(), format, nowMs, id, fence(), KeyspaceRef.KEY_TABLE, callback));
             }
             entries.add(entry);
         }

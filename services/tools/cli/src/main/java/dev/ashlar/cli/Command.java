@@ -13,6 +13,11 @@ public interface Command {
         return "";
     }
 
+    /** Whether it takes {@code --keyspace} and {@code ASHLAR_KEYSPACE}. Other commands refuse the first and ignore the second. */
+    default boolean usesKeyspace() {
+        return false;
+    }
+
     /** Does it, and gives the exit code. It ends with a {@link CliException} for what a user can cause. */
     int run(Session session, Given given) throws InterruptedException;
 }

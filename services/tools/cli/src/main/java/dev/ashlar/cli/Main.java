@@ -84,7 +84,7 @@ public final class Main {
             return about(terminal, "version", "");
         }
         Given given = parsed.given();
-        return command.run(new Session(terminal, parsed.common()), given);
+        return command.run(new Session(terminal, parsed.common(), command.usesKeyspace()), given);
     }
 
     private static int noCommand(Terminal terminal, Syntax common, String word, List<String> line) {

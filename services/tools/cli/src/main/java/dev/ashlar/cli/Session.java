@@ -39,10 +39,20 @@ public final class Session {
     private final Given given;
     private final OutputFormat output;
     private final long timeoutMs;
+    private final Optional<String> keyspace;
     /** Read when it is needed: {@code ashlar context} mends a file that names a wrong one. */
     private Context context;
 
-    Session(Terminal terminal, Given given) {
+    /** @param usesKeyspace see {@link Command#usesKeyspace} */
+    Session(Terminal terminal, Given given, boolean usesKeyspace) {
+        if (given.has("--keyspace") && !usesKeyspace) {
+            throw new CliException(
+                    ExitCode.USAGE, "this command is not about one keyspace: leave --keyspace out. Nothing was sent");
+        }
+        // An empty option, as from a variable that is not set, is refused as a name and does not mean default.
+        this.keyspace = given.has("--keyspace")
+                ? Optional.of(given.text("--keyspace"))
+                : Optional.of(terminal.variable("ASHLAR_KEYSPACE", "")).filter(name -> usesKeyspace && !name.isEmpty());
         this.terminal = terminal;
         this.given = given;
         this.output = format(given.text("--output"));
@@ -78,6 +88,10 @@ public final class Session {
                                 + DEFAULT_ENDPOINT + ".")
                 .option("-o, --output", "table|json", "Output format.")
                 .otherwise("table")
+                .option(
+                        "-k, --keyspace",
+                        "NAME",
+                        "The keyspace of a command for keys, or of migrate. Default: ASHLAR_KEYSPACE, or the keys of /v1/kv.")
                 .option("--context", "NAME", "Use a cluster that was saved with `ashlar context`.")
                 .option(
                         "--token",
@@ -105,6 +119,16 @@ public final class Session {
     /** The options that every command has, as they were given. */
     public Given given() {
         return given;
+    }
+
+    /** The keyspace that the option or the environment names. */
+    public Optional<String> namedKeyspace() {
+        return keyspace;
+    }
+
+    /** The name of that keyspace, or {@code default}. */
+    public String keyspace() {
+        return keyspace.orElse("default");
     }
 
     /** Base URLs of the stores. */
@@ -266,7 +290,8 @@ public final class Session {
                 endpoints,
                 token.isEmpty() ? Optional.empty() : Optional.of(token),
                 trust(),
-                Duration.ofMillis(timeoutMs));
+                Duration.ofMillis(timeoutMs),
+                keyspace);
     }
 
     private Optional<SSLContext> trust() {

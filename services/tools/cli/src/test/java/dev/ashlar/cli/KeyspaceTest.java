@@ -1,7 +1,12 @@
 package dev.ashlar.cli;
 
+import java.util.List;
+import java.util.Map;
+
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +24,58 @@ class KeyspaceTest {
         all[words.length] = "-e";
         all[words.length + 1] = store.url();
         return Ran.ashlar(all);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "get a",
+                "put a 1",
+                "del a",
+                "del a/ --prefix",
+                "ls",
+                "export",
+                "import -",
+                "diff -",
+                "history a",
+                "watch",
+                "locks",
+                "lock a -- true"
+            })
+    void everyCommandForKeysNamesItsKeyspaceAndTakesAnOlderStoreForAnError(String line) {
+        store.refuses(404, "not_found", "there is nothing at this address");
+        String input = "{\"op\":\"put\",\"key\":\"a\",\"text\":\"1\"}\n";
+
+        Ran byOption = Ran.ashlar(
+                Map.of("ASHLAR_KEYSPACE", "other"), input, ("-k team-a -e " + store.url() + " " + line).split(" "));
+        Ran byVariable =
+                Ran.ashlar(Map.of("ASHLAR_KEYSPACE", "team-a"), input, ("-e " + store.url() + " " + line).split(" "));
+
+        assertThat(List.of(byOption, byVariable)).allSatisfy(ran -> {
+            assertThat(ran.exit()).as(ran.err()).isEqualTo(ExitCode.REFUSED.number());
+            assertThat(ran.err()).contains("older than this client");
+        });
+        assertThat(store.asked).hasSizeGreaterThan(1).allMatch(asked -> asked.uri()
+                .startsWith("/v1/keyspaces/team-a/"));
+    }
+
+    @Test
+    void aNameThatNoKeyspaceCanHaveSendsNothing() {
+        for (String name : List.of("", "..", "Team", "a/../..")) {
+            assertThat(ashlar("-k", name, "put", "a", "1").exit()).as(name).isEqualTo(ExitCode.USAGE.number());
+        }
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void aCommandForTheClusterRefusesTheOptionAndIgnoresTheVariable() {
+        store.answers(200, "{\"keyspaces\":[]}");
+
+        assertThat(ashlar("-k", "team-a", "restore", "file").err()).contains("leave --keyspace out");
+        assertThat(Ran.ashlar(Map.of("ASHLAR_KEYSPACE", "team-a"), "", "keyspace", "ls", "-e", store.url())
+                        .exit())
+                .isZero();
+        assertThat(store.asked).extracting(FakeStore.Asked::uri).containsExactly("/v1/keyspaces");
     }
 
     @Test

@@ -16,6 +16,7 @@ public final class EtcdRow {
     private static final int ROW_KEY = 1;
     private static final int ROW_LEASE = 3;
     private static final int SAVED_KEY_KV = 1;
+    private static final int SAVED_KEY_CONTENT_TYPE = 9;
     private static final int KV_KEY = 1;
     private static final int KV_VALUE = 5;
     private static final int KV_LEASE = 6;
@@ -51,6 +52,12 @@ public final class EtcdRow {
 
     public byte[] value() throws IOException {
         return keyValue().bytes(KV_VALUE);
+    }
+
+    /** The content type of a key; only the HTTP API writes another one than that of plain bytes. */
+    public String contentType() throws IOException {
+        byte[] type = new ProtoReader(row).message(ROW_KEY).bytes(SAVED_KEY_CONTENT_TYPE);
+        return type.length == 0 ? "application/octet-stream" : new String(type, StandardCharsets.UTF_8);
     }
 
     /** The lease of a key, or the ID of a lease; 0 for none. */

@@ -16,7 +16,6 @@ import dev.ashlar.common.Limits;
 
 /** Reads some keys of a verified backup, in the form in which {@code /v1/kv} takes them. */
 public final class Extract {
-    private static final String ETCD_CONTENT_TYPE = "application/octet-stream";
 
     /** @param ttlMs what was left of its ttl, or the whole ttl of its lease; 0 for a key that does not expire */
     @SuppressWarnings("ArrayRecordComponent") // Keys are never compared.
@@ -107,7 +106,7 @@ public final class Extract {
             if (item.isOfKeyspace() && of.equals(keyspace) && row.isKey()) {
                 Optional<String> name = row.name().filter(selected).filter(each -> !unfit.contains(each));
                 if (name.isPresent()) {
-                    to.accept(new Key(name.get(), row.value(), ETCD_CONTENT_TYPE, ttlMs(name.get(), 0)));
+                    to.accept(new Key(name.get(), row.value(), row.contentType(), ttlMs(name.get(), 0)));
                 }
             }
         });

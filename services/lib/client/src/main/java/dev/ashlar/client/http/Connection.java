@@ -6,7 +6,11 @@ import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * How servers are reached that stand in for each other.
@@ -15,13 +19,44 @@ import javax.net.ssl.SSLContext;
  * @param token for {@code Authorization: Bearer}
  * @param trust whom to believe for https; empty for the authorities of the system
  * @param timeout how long to try in all, for one call
+ * @param keyspace keyspace of all calls for keys; empty for the keys of {@code /v1/kv}
  */
-public record Connection(List<URI> endpoints, Optional<String> token, Optional<SSLContext> trust, Duration timeout) {
+public record Connection(
+        List<URI> endpoints,
+        Optional<String> token,
+        Optional<SSLContext> trust,
+        Duration timeout,
+        Optional<String> keyspace) {
+    private static final Pattern KEYSPACE = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
+    private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|txn|batch|watch|history|locks)([/?]|$)");
+
     public Connection {
         endpoints = List.copyOf(endpoints);
         if (endpoints.isEmpty() || timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("a connection needs an endpoint and a timeout");
         }
+        if (keyspace.isPresent() && !KEYSPACE.matcher(keyspace.get()).matches()) {
+            throw AshlarException.notSent(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the name of a keyspace has 1 to 63 of a-z, 0-9 and '-', begins with a letter and does not end with '-'");
+        }
+    }
+
+    /** A connection that names no keyspace. */
+    public Connection(List<URI> endpoints, Optional<String> token, Optional<SSLContext> trust, Duration timeout) {
+        this(endpoints, token, trust, timeout, Optional.empty());
+    }
+
+    /** The same connection for the keys of a keyspace. */
+    public Connection in(String name) {
+        return new Connection(endpoints, token, trust, timeout, Optional.of(name));
+    }
+
+    /** The path that is sent for a call. Every transport asks here, so that no call for keys can miss its keyspace. */
+    String target(String path) {
+        return keyspace.isPresent() && FOR_KEYS.matcher(path).lookingAt()
+                ? "/v1/keyspaces/" + keyspace.get() + path.substring("/v1".length())
+                : path;
     }
 
     /** A client of the JDK for it; to be closed by who asks for it. */
@@ -31,7 +66,7 @@ public record Connection(List<URI> endpoints, Optional<String> token, Optional<S
 
     /** A request that shows the token. */
     public HttpRequest.Builder request(URI endpoint, String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(endpoint + path));
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(endpoint + target(path)));
         token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         return request;
     }

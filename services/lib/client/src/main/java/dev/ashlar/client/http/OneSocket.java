@@ -102,7 +102,7 @@ final class OneSocket implements Transport {
         StringBuilder head = new StringBuilder(call.method())
                 .append(' ')
                 .append(endpoint.getRawPath())
-                .append(call.path())
+                .append(connection.target(call.path()))
                 .append(" HTTP/1.1\r\nHost: ")
                 .append(endpoint.getRawAuthority())
                 .append("\r\nConnection: close\r\nUser-Agent: ashlar\r\n");

@@ -39,7 +39,14 @@ public record Problem(String code, String detail, int status) {
             JsonValue body = JsonValue.parse(answer.body());
             String code = body.path("code").asText();
             String detail = body.path("detail").asText();
-            if (!code.isBlank() && !detail.startsWith(NO_ROUTE)) {
+            if (detail.startsWith(NO_ROUTE)) {
+                return new Problem(
+                        "http_" + answer.status(),
+                        answer.from()
+                                + " does not know this request. Is it the right address? The server may also be older than this client.",
+                        answer.status());
+            }
+            if (!code.isBlank()) {
                 return new Problem(
                         code, sentence(detail.isBlank() ? body.path("title").asText("") : detail), answer.status());
             }

@@ -86,7 +86,7 @@ public final class Leaders implements AutoCloseable {
         begin();
         Known now = known;
         int shards = now.map.leaderOfShard().size();
-        int leader = shards == 0 ? -1 : now.map.leaderOf(ShardHash.shardOf(key, shards));
+        int leader = shards == 0 ? -1 : now.map.leaderOf(shardOf(key, shards));
         if (leader < 0 || !answers(now.urls.get(leader))) {
             return new Way(Optional.empty(), "");
         }
@@ -116,7 +116,12 @@ public final class Leaders implements AutoCloseable {
     /** The shard of a key, or -1 while the number of shards is not known. */
     public int shardOf(String key) {
         int shards = known.map.leaderOfShard().size();
-        return shards == 0 ? -1 : ShardHash.shardOf(key, shards);
+        return shards == 0 ? -1 : shardOf(key, shards);
+    }
+
+    /** All keyspaces are in shard 0. */
+    private int shardOf(String key, int shards) {
+        return connection.keyspace().isPresent() ? 0 : ShardHash.shardOf(key, shards);
     }
 
     /** The way of a call that no single shard answers. */

@@ -139,6 +139,13 @@ public final class Load {
         };
     }
 
+    /** Counts a further write of a batch that has begun against the rate. Returns false when the write is beyond it. */
+    public boolean tryWrite() {
+        boolean isWithin = rate.take(System.nanoTime());
+        (isWithin ? begun : refused).increment();
+        return isWithin;
+    }
+
     /** Begins a stream. Returns what ends it. */
     public Runnable stream() {
         return stream(rate);

@@ -81,6 +81,11 @@ public class Keyspace {
         return users.isPresent() ? AuthRow.parseFrom(users.get()) : AuthRow.getDefaultInstance();
     }
 
+    /** The rows, with the changes of the present command. */
+    public Table rows() {
+        return command;
+    }
+
     /** Size of all stored changes. */
     public long bytes() {
         return counters.getBytes();
@@ -298,8 +303,8 @@ public class Keyspace {
         return new Applied(answer, counters.getRevision());
     }
 
-    /** Refuses a request of etcd's API while the keyspace has only a part of its keys. */
-    protected final void checkThatOpen() {
+    /** Refuses a request of a client while the keyspace has only a part of its keys. */
+    public final void checkThatOpen() {
         if (counters.getRestoring()) {
             throw (isBeingCopied() ? EtcdError.COPYING : EtcdError.RESTORING).exception();
         }

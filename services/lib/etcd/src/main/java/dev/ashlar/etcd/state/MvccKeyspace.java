@@ -206,11 +206,6 @@ public final class MvccKeyspace extends WritableKeyspace {
         write();
     }
 
-    /** The rows, with the changes of the present command. */
-    public Table rows() {
-        return command;
-    }
-
     /** The revision of the present command of {@code /v1/kv}, which cannot be refused once it has written. */
     public Revision revisionOfKv() {
         if (ofKv.isEmpty()) {
@@ -232,7 +227,10 @@ public final class MvccKeyspace extends WritableKeyspace {
         } else if (!isRevoking()) {
             next.setRevision(revision.current());
         }
-        counters = next.build();
+        // A backup has the keys of the key table as items. Those of another keyspace it has only if the keyspace was
+        // used.
+        counters = next.setUsed(counters.getUsed() || (sequencer == Sequencer.NONE && revision.nextChange() > 0))
+                .build();
         maintain(nowMs);
     }
 }

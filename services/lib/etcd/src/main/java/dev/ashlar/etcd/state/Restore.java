@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.KeyChange;
@@ -107,7 +108,8 @@ final class Restore {
         int number = changeNumber(saved, before);
         byte[] change = KeyChange.newBuilder().setKv(kv).build().toByteArray();
         KeyVersion.Builder version = numbered.map(KeyVersion::toBuilder)
-                .orElseGet(() -> KeyVersion.newBuilder().setSequence(sequencer.last()))
+                .orElseGet(() ->
+                        KeyVersion.newBuilder().setSequence(sequencer.last()).setContentType(contentType(saved)))
                 .setModRevision(kv.getModRevision())
                 .setChange(number)
                 .setCreateRevision(kv.getCreateRevision())
@@ -120,6 +122,14 @@ final class Restore {
         table.put(rows.change(kv.getModRevision(), number), change);
         leases.move(kv.getKey(), before.map(KeyVersion::getLease).orElse(0L), kv.getLease());
         return change.length - before.map(KeyVersion::getBytes).orElse(0);
+    }
+
+    /** The content type becomes a header, so one that no put could have written is dropped. */
+    private static String contentType(SavedKey saved) {
+        String type = saved.getContentType();
+        return type.length() <= Limits.CONTENT_TYPE_BYTES_MAX && type.chars().allMatch(c -> c >= ' ' && c <= '~')
+                ? type
+                : "";
     }
 
     /**

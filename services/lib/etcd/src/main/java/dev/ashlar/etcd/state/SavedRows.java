@@ -75,7 +75,12 @@ final class SavedRows {
             part.add(SavedRow.newBuilder()
                     .setKey(SavedKey.newBuilder()
                             .setKv(value)
-                            .setChange(one.version().getChange()))
+                            .setChange(one.version().getChange())
+                            // The items of a backup have the content types of the key table.
+                            .setContentType(
+                                    one.version().getCreateSequence() == 0
+                                            ? one.version().getContentType()
+                                            : ""))
                     .build());
         }
         return part;

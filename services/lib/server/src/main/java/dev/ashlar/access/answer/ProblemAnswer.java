@@ -77,16 +77,21 @@ public final class ProblemAnswer {
         response.headers()
                 .set(HttpHeaders.CONTENT_TYPE, OPTIMIZED_TYPE)
                 .set(HttpHeaders.CONTENT_LENGTH, Integer.toString(body.length()));
-        long retryAfterS = retryAfterS(problem);
-        if (retryAfterS >= 0) {
-            response.putHeader(HttpHeaders.RETRY_AFTER, Long.toString(retryAfterS));
-        }
-        challenge(request, problem.code());
+        advise(request, problem);
         if (request.method().equals(HttpMethod.HEAD)) {
             response.end();
         } else {
             response.end(body);
         }
+    }
+
+    /** Sets the headers that tell a client what to do about a problem. */
+    public static void advise(HttpServerRequest request, ApiException problem) {
+        long retryAfterS = retryAfterS(problem);
+        if (retryAfterS >= 0) {
+            request.response().putHeader(HttpHeaders.RETRY_AFTER, Long.toString(retryAfterS));
+        }
+        challenge(request, problem.code());
     }
 
     /**

@@ -34,7 +34,8 @@ public final class UnroutedRequests {
         ProblemAnswer.send(routing.request(), status == 404 ? nothingHere() : notValid(routing.failure()));
     }
 
-    private static ApiException nothingHere() {
+    /** The problem of an address that nobody serves. Clients tell it from a missing key by its text. */
+    public static ApiException nothingHere() {
         return new ApiException(ErrorCode.NOT_FOUND, "there is nothing at this address");
     }
 

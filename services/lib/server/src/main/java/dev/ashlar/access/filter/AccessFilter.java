@@ -201,7 +201,7 @@ public final class AccessFilter {
      */
     private static String path(RoutingContext routing) {
         String raw = routing.request().path();
-        if (raw != null && raw.startsWith(KEYS)) {
+        if (raw != null && KeyspacePath.plain(raw).startsWith(KEYS)) {
             return raw;
         }
         String folded = folded(routing);
@@ -292,7 +292,13 @@ public final class AccessFilter {
 
     private Permission need(HttpServerRequest request, String path) {
         // What only processes of the cluster call is decided here, so that no rule can open it by mistake.
-        return isInternal(path) ? PEER : rules.need(request.method().name(), path, request.query());
+        if (isInternal(path)) {
+            return PEER;
+        }
+        Optional<KeyspacePath> named = KeyspacePath.of(path);
+        Permission need = rules.need(
+                request.method().name(), named.isEmpty() ? path : named.get().plain(), request.query());
+        return named.isEmpty() ? need : new Permission.InKeyspace(named.get().keyspace(), need);
     }
 
     private static boolean isInternal(String path) {

@@ -77,6 +77,21 @@ public sealed interface Permission {
         }
     }
 
+    /** A permission that is checked against the token's grants for one keyspace. */
+    record InKeyspace(String name, Permission permission) implements Permission {
+        @Override
+        public boolean isMetBy(Token token) {
+            Token there = token.in(name);
+            return !there.grants().isEmpty() && permission.isMetBy(there);
+        }
+
+        @Override
+        public String words() {
+            return (permission instanceof AnyToken ? "a grant" : permission.words()) + " in the keyspace '" + name
+                    + "'";
+        }
+    }
+
     /** An administrator. */
     record Admin() implements Permission {
         @Override

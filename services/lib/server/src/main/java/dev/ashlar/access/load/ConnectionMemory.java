@@ -69,6 +69,11 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         return account;
     }
 
+    /** Charges the current request to another account, before it has reserved anything. */
+    public void chargeTo(Account payer) {
+        account = payer;
+    }
+
     /** Starts a request of an account, and ends the one before. */
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();
@@ -78,7 +83,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     }
 
     /** Runs a task when the response of the current request has ended, at the latest with the next request or the connection. */
-    void atEnd(Runnable task) {
+    public void atEnd(Runnable task) {
         if (!context.channel().isActive()) {
             task.run();
             return;

@@ -4,15 +4,28 @@ import java.util.Optional;
 
 import dev.ashlar.store.kv.FencingToken;
 import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvCommand;
 
 /**
  * A command with what its client said about it. Throws {@link dev.ashlar.common.error.ApiException} when the key is not
- * valid.
+ * valid, or the keyspace has no such command.
  */
-public record CommandCall(KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence) {
+public record CommandCall(
+        KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence, KeyspaceRef keyspace) {
     public CommandCall {
         idempotencyKey.ifPresent(Keys::checkIdempotencyKey);
+        keyspace.check(command, fence);
+    }
+
+    /** A command for the key table. */
+    public CommandCall(KvCommand command, Optional<String> idempotencyKey, Optional<FencingToken> fence) {
+        this(command, idempotencyKey, fence, KeyspaceRef.KEY_TABLE);
+    }
+
+    /** The same command for a keyspace. */
+    public CommandCall in(KeyspaceRef other) {
+        return other.equals(keyspace) ? this : new CommandCall(command, idempotencyKey, fence, other);
     }
 
     public static CommandCall of(KvCommand command) {

@@ -17,7 +17,7 @@ public final class CommandWire {
     static byte[] calls(List<CommandCall> calls) {
         List<byte[]> frames = new ArrayList<>(calls.size());
         for (CommandCall call : calls) {
-            frames.add(KvFrames.command(call.command(), call.idempotencyKey(), call.fence()));
+            frames.add(KvFrames.command(call.command(), call.idempotencyKey(), call.fence(), call.keyspace()));
         }
         return KvFrames.join(frames);
     }
@@ -35,7 +35,11 @@ public final class CommandWire {
                 return Optional.empty();
             }
             Optional<FencingToken> fence = sent.get().fence();
-            calls.add(new CommandCall(sent.get().command(), sent.get().idempotencyKey(), fence));
+            calls.add(new CommandCall(
+                    sent.get().command(),
+                    sent.get().idempotencyKey(),
+                    fence,
+                    sent.get().keyspace()));
         }
         return Optional.of(calls);
     }

@@ -12,6 +12,7 @@ import jakarta.inject.Singleton;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
@@ -76,8 +77,12 @@ public class LeaderLookups {
     }
 
     /** Answers a transaction that changes nothing. */
-    void read(Replica replica, KvCommand.Txn txn, KvCallback told) {
-        whenLeading(replica, reads, told, () -> told.applied(replica.kv().read(txn)));
+    void read(Replica replica, KeyspaceRef keyspace, KvCommand.Txn txn, KvCallback told) {
+        whenLeading(
+                replica,
+                reads,
+                told,
+                () -> told.applied(replica.kv().keys(keyspace).read(txn)));
     }
 
     /** Answers with {@link KvResult.HeldLocks}. */
@@ -88,20 +93,21 @@ public class LeaderLookups {
     /** Deletes one part of a range; {@code told} gets {@link KvResult.RangeDeleted}. */
     void delete(
             Replica replica,
+            KeyspaceRef keyspace,
             KvCommand.DeleteRange range,
             Optional<String> idempotencyKey,
             int format,
             KvCallback told) {
         whenLeading(replica, searches, told, () -> {
-            RangeKeys found = replica.kv().rangeKeys(range);
+            RangeKeys found = replica.kv().keys(keyspace).rangeKeys(range);
             if (idempotencyKey.isPresent()) {
                 replica.group()
                         .submit(KvSubmission.ofRange(
-                                range, found, format, replica.nowMs(), idempotencyKey.get(), told));
+                                range, found, format, replica.nowMs(), idempotencyKey.get(), keyspace, told));
             } else if (found.keys().isEmpty()) {
                 told.applied(new KvResult.RangeDeleted(0, found.boundary(), found.lastKey()));
             } else {
-                replica.group().submit(new RangeEntry(found, format, replica.nowMs(), told));
+                replica.group().submit(new RangeEntry(found, format, replica.nowMs(), keyspace, told));
             }
         });
     }

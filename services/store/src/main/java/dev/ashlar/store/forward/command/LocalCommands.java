@@ -15,6 +15,7 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -24,6 +25,8 @@ import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KeyTableStatus;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
@@ -79,10 +82,16 @@ public class LocalCommands {
     }
 
     private void submit(Replica replica, CommandCall call, KvCallback told, Collector collector) {
+        if (!call.keyspace().isKeyTable() && replicas.format() < KeyTableStatus.FORMAT) {
+            // A replica of an older version would skip the entry.
+            throw new ApiException(
+                    ErrorCode.NO_LEADER,
+                    "the leader does not know yet that the cluster is finalized. Nothing was changed");
+        }
         if (call.command() instanceof KvCommand.DeleteRange range && LeaderLookups.isSearch(call)) {
-            lookups.delete(replica, range, call.idempotencyKey(), replicas.format(), told);
+            lookups.delete(replica, call.keyspace(), range, call.idempotencyKey(), replicas.format(), told);
         } else if (call.command() instanceof KvCommand.Txn txn && LeaderLookups.isRead(call)) {
-            read(replica, txn, told, collector);
+            read(replica, call.keyspace(), txn, told, collector);
         } else if (call.command() instanceof KvCommand.FindLocks question) {
             lookups.find(replica, question, told);
         } else {
@@ -93,6 +102,7 @@ public class LocalCommands {
                             replica.nowMs(),
                             call.idempotencyKey(),
                             call.fence(),
+                            call.keyspace(),
                             told));
         }
     }
@@ -101,8 +111,8 @@ public class LocalCommands {
      * Runs a transaction that only reads. A result without room is dropped at once. A lone transaction then waits for room and
      * reads again; one in a batch is refused, since the others would wait for it.
      */
-    private void read(Replica replica, KvCommand.Txn txn, KvCallback told, Collector collector) {
-        lookups.read(replica, txn, new KvCallback() {
+    private void read(Replica replica, KeyspaceRef keyspace, KvCommand.Txn txn, KvCallback told, Collector collector) {
+        lookups.read(replica, keyspace, txn, new KvCallback() {
             @Override
             public void applied(KvResult result) {
                 long bytes = memoryOf(result);
@@ -115,7 +125,7 @@ public class LocalCommands {
                             .whenComplete((room, late) -> {
                                 if (late == null) {
                                     collector.memory.absorb(room);
-                                    lookups.read(replica, txn, told);
+                                    lookups.read(replica, keyspace, txn, told);
                                 } else {
                                     told.failed(Command.Failure.OVERLOADED);
                                 }

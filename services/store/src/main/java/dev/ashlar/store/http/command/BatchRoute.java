@@ -30,11 +30,12 @@ import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.Fences;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.JsonFields;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.FencingToken;
 import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replicas;
 
 /**
@@ -55,7 +56,7 @@ public class BatchRoute {
     /** A value in base64, a key in escapes, and the names of the fields. */
     private static final int LINE_BYTES_MAX = Limits.VALUE_BYTES_MAX / 3 * 4 + 6 * Limits.KEY_BYTES_MAX + 2_048;
 
-    private final ClusterMap map;
+    private final KeyScopes scopes;
     private final Replicas replicas;
     private final Commands commands;
     private final Bodies bodies;
@@ -65,13 +66,13 @@ public class BatchRoute {
 
     @Inject
     BatchRoute(
-            ClusterMap map,
+            KeyScopes scopes,
             Replicas replicas,
             Commands commands,
             Bodies bodies,
             RouteSupport calls,
             AccessRoute access) {
-        this.map = map;
+        this.scopes = scopes;
         this.replicas = replicas;
         this.commands = commands;
         this.bodies = bodies;
@@ -80,11 +81,10 @@ public class BatchRoute {
     }
 
     void register(@Observes Router router) {
-        calls.post(router, "/v1/batch", this::handle);
+        scopes.on(router, "/v1/batch", "POST", (routing, scope) -> handle(routing.request(), scope));
     }
 
-    private void handle(HttpServerRequest request) {
-        int shards = calls.shards(map);
+    private void handle(HttpServerRequest request, KeyScope scope) {
         if (RouteSupport.idempotencyKey(request).isPresent()) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT, "a batch has no Idempotency-Key; give each item an idempotency_key");
@@ -97,17 +97,17 @@ public class BatchRoute {
                 throw new ApiException(
                         ErrorCode.TOO_MANY_REQUESTS, "too many batches are streamed at the moment", 1_000);
             }
-            new Stream(request, shards, fence).start();
+            new Stream(request, scope, fence).start();
         } else {
             bodies.read(
                     request,
                     Limits.JSON_BODY_BYTES_MAX,
-                    body -> calls.guarded(request, () -> document(request, body, shards, fence)),
+                    body -> calls.guarded(request, () -> document(request, body, scope, fence)),
                     refused -> calls.fail(request, refused));
         }
     }
 
-    private void document(HttpServerRequest request, byte[] body, int shards, Optional<FencingToken> fence) {
+    private void document(HttpServerRequest request, byte[] body, KeyScope scope, Optional<FencingToken> fence) {
         JsonFields document = JsonFields.parse(body, "the batch", Set.of("items"));
         if (!document.has("items")) {
             throw document.refusal("it has no 'items'");
@@ -129,24 +129,31 @@ public class BatchRoute {
             return;
         }
         Document answer = new Document(request, items.size());
-        for (CommandCall item : items) {
-            offer(request, answer.pipe, item, 0, shards);
+        for (int i = 0; i < items.size(); i++) {
+            offer(request, answer.pipe, items.get(i), 0, scope, i == 0);
         }
         answer.pipe.send();
     }
 
-    private void offer(HttpServerRequest request, BatchPipe pipe, CommandCall item, long line, int shards) {
+    /** @param isFirst whether the write has been counted already, as the request */
+    private void offer(
+            HttpServerRequest request, BatchPipe pipe, CommandCall item, long line, KeyScope scope, boolean isFirst) {
         String key = BatchItem.key(item.command());
-        int shard = ShardHash.shardOf(key, shards);
+        int shard = ShardHash.shardOf(key, scope.shards());
+        CommandCall call;
         try {
             // The gate let any token in: the keys stand in the body.
-            access.require(request, new Permission.Write(key));
-            item.fence().ifPresent(fence -> Fences.check(fence, shard, shards));
+            access.require(request, scope.need(new Permission.Write(key)));
+            item.fence().ifPresent(fence -> Fences.check(fence, shard, scope.shards()));
+            call = item.in(scope.keyspace());
+            if (!isFirst) {
+                scope.countWrite();
+            }
         } catch (ApiException refused) {
             pipe.refused(new BatchPipe.Origin(line, key), refused);
             return;
         }
-        pipe.offer(shard, line, item);
+        pipe.offer(shard, line, call);
     }
 
     /** A batch that is answered as one document. */
@@ -180,7 +187,7 @@ public class BatchRoute {
     private final class Stream {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
-        private final int shards;
+        private final KeyScope scope;
         private final Optional<FencingToken> fence;
         private final Lines lines = new Lines(LINE_BYTES_MAX);
         private final BatchPipe pipe = new BatchPipe(commands::submit, this::answer, this::flush);
@@ -191,10 +198,10 @@ public class BatchRoute {
         private boolean ended;
         private boolean over;
 
-        Stream(HttpServerRequest request, int shards, Optional<FencingToken> fence) {
+        Stream(HttpServerRequest request, KeyScope scope, Optional<FencingToken> fence) {
             this.request = request;
             this.response = request.response();
-            this.shards = shards;
+            this.scope = scope;
             this.fence = fence;
             this.account = ConnectionMemory.of(request).account();
             this.memory = account.empty(Resource.REQUEST_BYTES);
@@ -253,7 +260,7 @@ public class BatchRoute {
             try {
                 CommandCall call = BatchItem.parse(
                         JsonFields.parse(line, "the line", BatchItem.FIELDS), fence, Precondition.ABSENT);
-                offer(request, pipe, call, lines.number(), shards);
+                offer(request, pipe, call, lines.number(), scope, lines.number() == 1);
             } catch (ApiException refused) {
                 pipe.refused(new BatchPipe.Origin(lines.number(), JsonFields.keyIn(line)), refused);
             }

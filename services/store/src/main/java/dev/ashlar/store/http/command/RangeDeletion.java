@@ -6,7 +6,6 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
@@ -14,12 +13,12 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
-import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
-import dev.ashlar.store.membership.ClusterMap;
 
 /**
  * {@code DELETE /v1/kv?prefix=}.
@@ -37,26 +36,25 @@ import dev.ashlar.store.membership.ClusterMap;
 public class RangeDeletion {
     private static final Set<String> KNOWN = Set.of("prefix", "all");
 
-    private final ClusterMap map;
+    private final KeyScopes scopes;
     private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
 
     @Inject
-    RangeDeletion(ClusterMap map, Commands commands, RouteSupport calls, AuditLog audit) {
-        this.map = map;
+    RangeDeletion(KeyScopes scopes, Commands commands, RouteSupport calls, AuditLog audit) {
+        this.scopes = scopes;
         this.commands = commands;
         this.calls = calls;
         this.audit = audit;
     }
 
     void register(@Observes Router router) {
-        router.route(HttpMethod.DELETE, "/v1/kv")
-                .order(RouteSupport.ORDER)
-                .handler(routing -> calls.guarded(routing.request(), () -> handle(routing.request())));
+        scopes.on(
+                router, "/v1/kv", "DELETE", "GET, HEAD, DELETE", (routing, scope) -> handle(routing.request(), scope));
     }
 
-    private void handle(HttpServerRequest request) {
+    private void handle(HttpServerRequest request, KeyScope scope) {
         QueryString query = QueryString.parse(request.query(), KNOWN);
         String prefix = query.text("prefix");
         // Not a flag: all= with an empty variable behind it must not delete everything.
@@ -72,24 +70,27 @@ public class RangeDeletion {
                 throw new ApiException(ErrorCode.INVALID_ARGUMENT, header + " is not for the deletion of a range");
             }
         }
-        new RangeParts(commands::submit, new Reply(request, KeySpan.prefix(prefix)))
-                .delete(prefix, calls.shards(map), RouteSupport.idempotencyKey(request));
+        RangeParts.Submit submit = (shard, part, done) -> commands.submit(shard, part.in(scope.keyspace()), done);
+        new RangeParts(submit, new Reply(request, scope.name(), KeySpan.prefix(prefix)))
+                .delete(prefix, scope.shards(), RouteSupport.idempotencyKey(request));
     }
 
     private final class Reply implements RangeParts.Answer {
         private final HttpServerRequest request;
+        private final String keyspace;
         private final KeySpan range;
         private final Actor actor;
 
-        Reply(HttpServerRequest request, KeySpan range) {
+        Reply(HttpServerRequest request, String keyspace, KeySpan range) {
             this.request = request;
+            this.keyspace = keyspace;
             this.range = range;
             this.actor = audit.actor(request);
         }
 
         @Override
         public void deleted(long keys, boolean atomic) {
-            audit.rangeDeleted(actor, Keyspaces.DEFAULT_NAME, range, keys);
+            audit.rangeDeleted(actor, keyspace, range, keys);
             calls.json(request, 200, "{\"deleted\":" + keys + ",\"atomic\":" + atomic + "}\n");
         }
 
@@ -97,7 +98,7 @@ public class RangeDeletion {
         public void failed(int shard, ApiException problem) {
             // A range that is deleted in part has one of these codes; with any other, nothing was changed.
             if (problem.code() == ErrorCode.TIMEOUT || problem.code() == ErrorCode.INVALID_ARGUMENT) {
-                audit.rangePerhapsDeleted(actor, Keyspaces.DEFAULT_NAME, range);
+                audit.rangePerhapsDeleted(actor, keyspace, range);
             }
             calls.fail(request, shard, problem);
         }

@@ -18,12 +18,13 @@ import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.Fences;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.kv.TxnCompare;
 import dev.ashlar.store.kv.TxnOp;
-import dev.ashlar.store.membership.ClusterMap;
 
 /**
  * {@code POST /v1/txn}.
@@ -37,15 +38,15 @@ import dev.ashlar.store.membership.ClusterMap;
  */
 @Singleton
 public class TxnRoute {
-    private final ClusterMap map;
+    private final KeyScopes scopes;
     private final Commands commands;
     private final Bodies bodies;
     private final RouteSupport calls;
     private final AccessRoute access;
 
     @Inject
-    TxnRoute(ClusterMap map, Commands commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
-        this.map = map;
+    TxnRoute(KeyScopes scopes, Commands commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
+        this.scopes = scopes;
         this.commands = commands;
         this.bodies = bodies;
         this.calls = calls;
@@ -53,23 +54,24 @@ public class TxnRoute {
     }
 
     void register(@Observes Router router) {
-        calls.post(router, "/v1/txn", this::handle);
+        scopes.on(router, "/v1/txn", "POST", (routing, scope) -> handle(routing.request(), scope));
     }
 
-    private void handle(HttpServerRequest request) {
-        int shards = calls.shards(map);
+    private void handle(HttpServerRequest request, KeyScope scope) {
         bodies.read(
                 request,
                 Limits.JSON_BODY_BYTES_MAX,
-                body -> calls.guarded(request, () -> run(request, TxnJson.parse(body), shards)),
+                body -> calls.guarded(request, () -> run(request, TxnJson.parse(body), scope)),
                 refused -> calls.fail(request, refused));
     }
 
-    private void run(HttpServerRequest request, KvCommand.Txn txn, int shards) {
-        permitted(request, txn);
+    private void run(HttpServerRequest request, KvCommand.Txn txn, KeyScope scope) {
+        permitted(request, txn, scope);
+        int shards = scope.shards();
         int shard = shard(txn, shards);
         RouteSupport.fence(request).ifPresent(fence -> Fences.check(fence, shard, shards));
-        CommandCall call = new CommandCall(txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request));
+        CommandCall call = new CommandCall(
+                txn, RouteSupport.idempotencyKey(request), RouteSupport.fence(request), scope.keyspace());
         commands.submit(shard, call, request.response()::closed, outcome -> {
             switch (outcome) {
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);
@@ -84,15 +86,18 @@ public class TxnRoute {
     }
 
     /** The gate let any token in: what the transaction reads and writes stands in its body. */
-    private void permitted(HttpServerRequest request, KvCommand.Txn txn) {
+    private void permitted(HttpServerRequest request, KvCommand.Txn txn, KeyScope scope) {
         for (TxnCompare compare : txn.compares()) {
-            access.require(request, new Permission.Read(compare.key()));
+            access.require(request, scope.need(new Permission.Read(compare.key())));
         }
         for (List<TxnOp> ops : List.of(txn.then(), txn.otherwise())) {
             for (TxnOp op : ops) {
                 access.require(
                         request,
-                        op instanceof TxnOp.Get ? new Permission.Read(op.key()) : new Permission.Write(op.key()));
+                        scope.need(
+                                op instanceof TxnOp.Get
+                                        ? new Permission.Read(op.key())
+                                        : new Permission.Write(op.key())));
             }
         }
     }

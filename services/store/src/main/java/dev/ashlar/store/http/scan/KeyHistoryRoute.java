@@ -9,8 +9,6 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
@@ -19,12 +17,12 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.LeaderReads;
-import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.HistoryEvent;
 import dev.ashlar.store.kv.KeyHistory;
 import dev.ashlar.store.kv.Keys;
-import dev.ashlar.store.membership.ClusterMap;
 
 /**
  * {@code GET /v1/history}: the latest changes of a key, or of the keys of a shard that begin with a prefix, as far as watches
@@ -36,31 +34,29 @@ public class KeyHistoryRoute {
     private static final int CHANGES_DEFAULT = 20;
     private static final long VALUE_BYTES_MAX = 2 << 20;
 
-    private final ClusterMap map;
+    private final KeyScopes scopes;
     private final LeaderReads reads;
     private final ScanThreads threads;
-    private final RouteSupport calls;
+
     /** Whether one is read: each passes over all events of its shard, on threads that lists need, too. */
     private final AtomicBoolean reading = new AtomicBoolean();
 
     @Inject
-    KeyHistoryRoute(ClusterMap map, LeaderReads reads, ScanThreads threads, RouteSupport calls) {
-        this.map = map;
+    KeyHistoryRoute(KeyScopes scopes, LeaderReads reads, ScanThreads threads) {
+        this.scopes = scopes;
         this.reads = reads;
         this.threads = threads;
-        this.calls = calls;
     }
 
     void register(@Observes Router router) {
-        router.route(PATH)
-                .order(RouteSupport.ORDER)
-                .handler(routing -> calls.guarded(routing.request(), () -> handle(routing.request())));
+        scopes.on(router, PATH, "GET, HEAD", (routing, scope) -> handle(routing.request(), scope));
     }
 
-    private void handle(HttpServerRequest request) {
-        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of " + PATH);
+    private void handle(HttpServerRequest request, KeyScope scope) {
+        if (!scope.keyspace().isKeyTable()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the HTTP API has no history of this keyspace. Read earlier values with `etcdctl get --rev`");
         }
         QueryString query =
                 QueryString.parse(request.query(), Set.of("key", "prefix", "deleted", "shard", "limit", "to"));
@@ -79,7 +75,7 @@ public class KeyHistoryRoute {
                 : event.key().startsWith(name) && !(deleted && event.kind() != HistoryEvent.Kind.DELETE);
         int changesMax = query.number("limit", 1, Limits.KEY_CHANGES_MAX, CHANGES_DEFAULT);
         long to = query.number("to", 0, Long.MAX_VALUE, Long.MAX_VALUE);
-        int shards = calls.shards(map);
+        int shards = scope.shards();
         int shard = one ? ShardHash.shardOf(name, shards) : query.number("shard", 0, shards - 1, 0);
         reads.read(request, name, shard, replica -> {
             if (!reading.compareAndSet(false, true)) {

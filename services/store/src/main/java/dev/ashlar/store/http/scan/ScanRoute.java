@@ -35,14 +35,19 @@ import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.JsonText;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvFrames;
 import dev.ashlar.store.kv.ScanPage;
 import dev.ashlar.store.kv.ScanRequest;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.replica.Replicas;
 
 /**
- * {@code GET /v1/kv}, and {@code GET /internal/v1/shards/{id}/scan} for other stores.
+ * {@code GET /v1/kv}, also in a keyspace. Other stores ask {@code GET /internal/v1/shards/{id}/scan} and
+ * {@code GET /internal/v1/keyspaces/{number}/scan}.
  *
  * <ol>
  *   <li>Merge a page from the leaders of all shards ({@link ShardsMerge}); each is linearizable for its shard. What did
@@ -69,6 +74,7 @@ public class ScanRoute {
     private final ObjectMapper json;
     private final AccessRoute access;
     private final ScanThreads threads;
+    private final KeyScopes scopes;
 
     @Inject
     ScanRoute(
@@ -78,7 +84,8 @@ public class ScanRoute {
             ScanThreads threads,
             Membership membership,
             ObjectMapper json,
-            AccessRoute access) {
+            AccessRoute access,
+            KeyScopes scopes) {
         this.vertx = vertx;
         this.map = map;
         this.pages = pages;
@@ -86,11 +93,13 @@ public class ScanRoute {
         this.membership = membership;
         this.json = json;
         this.access = access;
+        this.scopes = scopes;
     }
 
     void register(@Observes Router router) {
-        router.route("/v1/kv").handler(routing -> checked(routing, this::scan));
+        scopes.on(router, "/v1/kv", "GET, HEAD", "GET, HEAD, DELETE", this::scan);
         router.route("/internal/v1/shards/:shard/scan").handler(routing -> checked(routing, this::shardPage));
+        router.route("/internal/v1/keyspaces/:number/scan").handler(routing -> checked(routing, this::keyspacePage));
     }
 
     private static void checked(RoutingContext routing, Consumer<RoutingContext> handler) {
@@ -106,12 +115,10 @@ public class ScanRoute {
         }
     }
 
-    private void scan(RoutingContext routing) {
+    private void scan(RoutingContext routing, KeyScope scope) {
         HttpServerRequest request = routing.request();
         ScanRequest scan = ScanParameters.parse(request.query());
-        if (map.shards() == 0) {
-            throw new ApiException(ErrorCode.NO_LEADER, "this store has not been registered yet", 1_000);
-        }
+
         request.response().putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
         boolean lines = prefersLines(routing.parsedHeaders().accept());
         if (lines && request.method().equals(HttpMethod.HEAD)) {
@@ -120,7 +127,7 @@ public class ScanRoute {
                     .end();
             return;
         }
-        Round round = new Round(request, vertx.getOrCreateContext());
+        Round round = new Round(request, scope, vertx.getOrCreateContext());
         if (lines) {
             request.response().setChunked(true).putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON);
             round.stream(inPages(scan));
@@ -165,24 +172,35 @@ public class ScanRoute {
     }
 
     private void shardPage(RoutingContext routing) {
-        HttpServerRequest request = routing.request();
-        int shard = shard(routing.pathParam("shard"));
+        pageForPeer(routing.request(), shard(routing.pathParam("shard")), KeyspaceRef.KEY_TABLE, map.shards());
+    }
+
+    private void keyspacePage(RoutingContext routing) {
+        String number = routing.pathParam("number");
+        if (!number.matches("\\d{1,9}")) {
+            throw new ApiException(ErrorCode.INVALID_ARGUMENT, "there is no keyspace with the number '" + number + "'");
+        }
+        pageForPeer(routing.request(), Replicas.KEYSPACES, scopes.reference(Integer.parseInt(number)), 1);
+    }
+
+    private void pageForPeer(HttpServerRequest request, int shard, KeyspaceRef keyspace, int shards) {
         ScanRequest scan = ScanParameters.parse(request.query());
-        long pageBytesMax = Math.max(ShardsMerge.shareBytes(map.shards()), Limits.VALUE_BYTES_MAX);
+        long pageBytesMax = Math.max(ShardsMerge.shareBytes(shards), Limits.VALUE_BYTES_MAX);
         reservePage(request, scan, pageBytesMax)
                 .onSuccess(memory -> {
                     ConnectionMemory.of(request).holdUntilEnd(memory);
                     if (!request.response().closed()) {
-                        shardPage(request, shard, scan, memory);
+                        shardPage(request, shard, keyspace, scan, memory);
                     }
                 })
                 .onFailure(late -> ProblemAnswer.send(request, problem(late)));
     }
 
-    private void shardPage(HttpServerRequest request, int shard, ScanRequest scan, Reservation memory) {
+    private void shardPage(
+            HttpServerRequest request, int shard, KeyspaceRef keyspace, ScanRequest scan, Reservation memory) {
         Context context = vertx.getOrCreateContext();
         boolean frames = ShardPages.FRAMES.equals(request.getHeader(HttpHeaders.ACCEPT));
-        var unused = pages.localPage(shard, scan)
+        var unused = pages.localPage(shard, keyspace, scan)
                 .thenCompose(page -> threads.run(() -> PageText.of(frames ? KvFrames.page(page) : json(page))))
                 .whenComplete((page, failed) -> context.runOnContext(now -> {
                     if (failed != null) {
@@ -227,6 +245,7 @@ public class ScanRoute {
     private final class Round {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
+        private final KeyScope scope;
         private final Context context;
         private final PageWriter writer;
         /** The memory of the page that is being sent. */
@@ -234,7 +253,8 @@ public class ScanRoute {
 
         private boolean over;
 
-        Round(HttpServerRequest request, Context context) {
+        Round(HttpServerRequest request, KeyScope scope, Context context) {
+            this.scope = scope;
             this.request = request;
             this.response = request.response();
             this.context = context;
@@ -261,7 +281,7 @@ public class ScanRoute {
             Function<ScanPage, PageText> text =
                     page -> ScanJson.lines(page.items(), scan.keysOnly(), System.currentTimeMillis());
             merged(scan, Limits.STREAM_LEADER_WAIT_MS, text, (page, body) -> {
-                Optional<ApiException> refused = access.refusalNow(request, "/v1/kv");
+                Optional<ApiException> refused = access.refusalNow(request, scope.path("/v1/kv"));
                 if (refused.isPresent()) {
                     refuse(refused.get());
                 } else if (page.items().isEmpty()) {
@@ -324,8 +344,8 @@ public class ScanRoute {
                 return;
             }
             Executor onLoop = task -> context.runOnContext(now -> task.run());
-            ShardsMerge.Pages each = (shard, part) -> pages.page(shard, part, leaderWaitMs);
-            var unused = ShardsMerge.page(each, map.shards(), scan, onLoop)
+            ShardsMerge.Pages each = (shard, part) -> pages.page(shard, scope.keyspace(), part, leaderWaitMs);
+            var unused = ShardsMerge.page(each, scope.shards(), scan, onLoop)
                     .thenCompose(page -> threads.run(() -> text.apply(page))
                             .thenAcceptAsync(
                                     body -> {

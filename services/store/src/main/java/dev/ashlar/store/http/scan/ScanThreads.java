@@ -12,6 +12,7 @@ import jakarta.inject.Singleton;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.ScanPage;
 import dev.ashlar.store.kv.ScanRequest;
 import dev.ashlar.store.replica.Replica;
@@ -37,7 +38,7 @@ public class ScanThreads {
      * A linearizable page of a local replica, of {@code bytesMax} bytes or a single larger item; fails with
      * {@link ApiException}. From any thread.
      */
-    public CompletableFuture<ScanPage> page(Replica replica, ScanRequest request, int bytesMax) {
+    public CompletableFuture<ScanPage> page(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
         if (replica.group().leaseValid()) {
             ready.complete(true);
@@ -48,13 +49,13 @@ public class ScanThreads {
                             failure -> ready.completeExceptionally(new ApiException(
                                     ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));
         }
-        return ready.thenCompose(now -> read(replica, request, bytesMax));
+        return ready.thenCompose(now -> read(replica, keyspace, request, bytesMax));
     }
 
-    private CompletableFuture<ScanPage> read(Replica replica, ScanRequest request, int bytesMax) {
+    private CompletableFuture<ScanPage> read(Replica replica, KeyspaceRef keyspace, ScanRequest request, int bytesMax) {
         return run(() -> {
             try {
-                return replica.kv().scan(request, bytesMax);
+                return replica.kv().keys(keyspace).scan(request, bytesMax);
             } catch (IOException unreadable) {
                 throw new ApiException(
                         ErrorCode.NO_LEADER,

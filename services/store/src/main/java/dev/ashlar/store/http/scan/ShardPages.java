@@ -1,6 +1,7 @@
 package dev.ashlar.store.http.scan;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,7 +25,7 @@ import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.KeyTableStatus;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvFrames;
 import dev.ashlar.store.kv.ScanPage;
 import dev.ashlar.store.kv.ScanRequest;
@@ -42,7 +43,8 @@ public class ShardPages {
     /** The type of a page as bytes ({@link KvFrames#page}). Earlier versions answer JSON whatever is asked for. */
     static final String FRAMES = "application/vnd.ashlar.page";
 
-    private static final String RESTORING = "\"code\":\"" + ErrorCode.RESTORING.code() + "\"";
+    /** Errors by which a keyspace refuses a list. */
+    private static final List<ErrorCode> CLOSED = List.of(ErrorCode.RESTORING, ErrorCode.FORBIDDEN, ErrorCode.CONFLICT);
 
     private final Vertx vertx;
     private final ClusterMap map;
@@ -78,20 +80,26 @@ public class ShardPages {
      * for anywhere. Its items expire by the wall clock of this process ({@link #byWallClock}). Fails with
      * {@link ApiException}.
      */
-    CompletableFuture<ScanPage> page(int shard, ScanRequest request, long waitMsMax) {
+    CompletableFuture<ScanPage> page(int shard, KeyspaceRef keyspace, ScanRequest request, long waitMsMax) {
         CompletableFuture<ScanPage> page = new CompletableFuture<>();
-        ask(shard, request, new LeaderWait(vertx, waitMsMax), vertx.getOrCreateContext(), page);
+        ask(shard, keyspace, request, new LeaderWait(vertx, waitMsMax), vertx.getOrCreateContext(), page);
         return page;
     }
 
-    private void ask(int shard, ScanRequest request, LeaderWait wait, Context loop, CompletableFuture<ScanPage> page) {
+    private void ask(
+            int shard,
+            KeyspaceRef keyspace,
+            ScanRequest request,
+            LeaderWait wait,
+            Context loop,
+            CompletableFuture<ScanPage> page) {
         Replica replica = replicas.of(shard);
-        page(replica, shard, request, loop).whenComplete((read, failed) -> {
+        page(replica, shard, keyspace, request, loop).whenComplete((read, failed) -> {
             if (failed == null) {
                 page.complete(read);
             } else {
                 loop.runOnContext(now -> {
-                    if (!isLeaderless(failed) || !wait.retry(() -> ask(shard, request, wait, loop, page))) {
+                    if (!isLeaderless(failed) || !wait.retry(() -> ask(shard, keyspace, request, wait, loop, page))) {
                         page.completeExceptionally(failed);
                     }
                 });
@@ -99,22 +107,25 @@ public class ShardPages {
         });
     }
 
-    private CompletableFuture<ScanPage> page(Replica replica, int shard, ScanRequest request, Context loop) {
+    private CompletableFuture<ScanPage> page(
+            Replica replica, int shard, KeyspaceRef keyspace, ScanRequest request, Context loop) {
         if (replica != null && replica.leads()) {
-            return local(replica, request).thenApply(own -> byWallClock(own, OptionalLong.of(replica.nowMs())));
+            return local(replica, keyspace, request)
+                    .thenApply(own -> byWallClock(own, OptionalLong.of(replica.nowMs())));
         }
         return replica != null && replica.mayAnswerReads()
-                ? ofFollower(replica, request, loop)
-                : remote(shard, request);
+                ? ofFollower(replica, keyspace, request, loop)
+                : remote(shard, keyspace, request);
     }
 
     /** Asks the leader when this replica cannot answer, or an item has a ttl: only the leader knows the shard's time. */
-    private CompletableFuture<ScanPage> ofFollower(Replica replica, ScanRequest request, Context loop) {
-        return local(replica, request)
+    private CompletableFuture<ScanPage> ofFollower(
+            Replica replica, KeyspaceRef keyspace, ScanRequest request, Context loop) {
+        return local(replica, keyspace, request)
                 .handleAsync(
                         (own, failed) -> failed == null && !hasTtl(own)
                                 ? CompletableFuture.completedFuture(own)
-                                : remote(replica.shard(), request),
+                                : remote(replica.shard(), keyspace, request),
                         task -> loop.runOnContext(now -> task.run()))
                 .thenCompose(Function.identity());
     }
@@ -129,10 +140,10 @@ public class ShardPages {
     }
 
     /** The page of a shard that this store leads; no leader otherwise. */
-    CompletableFuture<ScanPage> localPage(int shard, ScanRequest request) {
+    CompletableFuture<ScanPage> localPage(int shard, KeyspaceRef keyspace, ScanRequest request) {
         Replica replica = replicas.of(shard);
         return replica != null && replica.leads()
-                ? local(replica, request)
+                ? local(replica, keyspace, request)
                 : CompletableFuture.failedFuture(LeaderWait.noLeader(shard, "this store does not lead it"));
     }
 
@@ -169,11 +180,12 @@ public class ShardPages {
                 page.omits());
     }
 
-    private CompletableFuture<ScanPage> local(Replica replica, ScanRequest request) {
-        return threads.page(replica, request, ShardsMerge.shareBytes(map.shards()));
+    private CompletableFuture<ScanPage> local(Replica replica, KeyspaceRef keyspace, ScanRequest request) {
+        return threads.page(
+                replica, keyspace, request, ShardsMerge.shareBytes(keyspace.isKeyTable() ? map.shards() : 1));
     }
 
-    private CompletableFuture<ScanPage> remote(int shard, ScanRequest request) {
+    private CompletableFuture<ScanPage> remote(int shard, KeyspaceRef keyspace, ScanRequest request) {
         String address = leaders.address(shard);
         if (address.isEmpty()) {
             return CompletableFuture.failedFuture(LeaderWait.noLeader(shard, "it may be electing one"));
@@ -183,24 +195,28 @@ public class ShardPages {
                 shard,
                 address,
                 HttpMethod.GET,
-                "/internal/v1/shards/" + shard + "/scan?" + ScanParameters.format(request),
+                (keyspace.isKeyTable() ? "/internal/v1/shards/" + shard : "/internal/v1/keyspaces/" + keyspace.number())
+                        + "/scan?" + ScanParameters.format(request),
                 MultiMap.caseInsensitiveMultiMap()
                         .set(Headers.FORWARDED, membership.name())
                         .set(HttpHeaders.ACCEPT, FRAMES),
                 null,
                 result::complete);
-        return result.thenCompose(answer -> threads.run(() -> read(shard, answer)));
+        return result.thenCompose(answer -> threads.run(() -> read(shard, keyspace, answer)));
     }
 
-    private ScanPage read(int shard, Forwarded result) {
+    private ScanPage read(int shard, KeyspaceRef keyspace, Forwarded result) {
         if (!(result instanceof Forwarded.Answered answer)) {
             throw LeaderWait.noLeader(shard, "the store that leads it gave no answer");
         }
         if (answer.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
             throw MemoryWait.refusal();
         }
-        if (answer.status() != 200 && answer.body().toString().contains(RESTORING)) {
-            throw KeyTableStatus.closedError();
+        for (ErrorCode closed : keyspace.isKeyTable() ? List.of(ErrorCode.RESTORING) : CLOSED) {
+            if (answer.status() == closed.status()
+                    && answer.body().toString().contains("\"code\":\"" + closed.code() + "\"")) {
+                throw new ApiException(closed, answer.body().toJsonObject().getString("detail"));
+            }
         }
         if (answer.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");

@@ -38,8 +38,11 @@ enum SseText implements Filter.Encoding {
                         .append(Base64.getEncoder().encodeToString(item.value()))
                         .append('"');
             }
-            out.append(",\"content_type\":");
-            JsonText.quote(out, item.contentType());
+            // The changes of a keyspace have no content type.
+            if (!item.contentType().isEmpty()) {
+                out.append(",\"content_type\":");
+                JsonText.quote(out, item.contentType());
+            }
         });
         out.append("}\n\n");
     }
@@ -59,7 +62,7 @@ enum SseText implements Filter.Encoding {
         return last("resync", code, detail);
     }
 
-    /** The last event when the token of the client does not permit the watch any more. */
+    /** The last event when the token of the client does not permit the watch any more, or its keyspace does not. */
     static String refused(ApiException why) {
         return last("refused", why.code(), String.valueOf(why.getMessage()));
     }

@@ -26,17 +26,18 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Connections;
 import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.http.KeyScope;
+import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
 import dev.ashlar.store.kv.Keys;
-import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.Filter;
+import dev.ashlar.store.watch.KeyspaceWatches;
 import dev.ashlar.store.watch.Sink;
-import dev.ashlar.store.watch.Subscription;
 
 /**
- * {@code GET /v1/watch}.
+ * {@code GET /v1/watch}, also in a keyspace.
  *
  * <ol>
  *   <li>The first event, {@code open}, has the cursor where the watch begins; from then on every put and delete of what
@@ -61,8 +62,9 @@ public class WatchRoute {
     private static final String EVENT_STREAM = "text/event-stream";
 
     private final Vertx vertx;
-    private final ClusterMap map;
+    private final KeyScopes scopes;
     private final Feed feed;
+    private final KeyspaceWatches keyspaces;
     private final Membership membership;
     private final RouteSupport calls;
     private final AccessRoute access;
@@ -70,14 +72,16 @@ public class WatchRoute {
     @Inject
     WatchRoute(
             Vertx vertx,
-            ClusterMap map,
+            KeyScopes scopes,
             Feed feed,
+            KeyspaceWatches keyspaces,
             Membership membership,
             RouteSupport calls,
             AccessRoute access,
             MeterRegistry registry) {
         this.vertx = vertx;
-        this.map = map;
+        this.scopes = scopes;
+        this.keyspaces = keyspaces;
         this.feed = feed;
         this.membership = membership;
         this.calls = calls;
@@ -91,18 +95,12 @@ public class WatchRoute {
     }
 
     void register(@Observes Router router) {
-        router.route(PATH)
-                .order(RouteSupport.ORDER)
-                .handler(routing -> calls.guarded(routing.request(), () -> handle(routing.request())));
+        scopes.on(router, PATH, "GET, HEAD", (routing, scope) -> handle(routing.request(), scope));
     }
 
-    private void handle(HttpServerRequest request) {
+    private void handle(HttpServerRequest request, KeyScope scope) {
         boolean head = request.method().equals(HttpMethod.HEAD);
-        if (!head && !request.method().equals(HttpMethod.GET)) {
-            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not a method of a watch");
-        }
-        int shards = calls.shards(map);
+
         QueryString query = QueryString.parse(request.query(), PARAMETERS);
         if (query.has("key") && query.has("prefix")) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "'key' and 'prefix' exclude each other");
@@ -117,7 +115,7 @@ public class WatchRoute {
         Filter filter = new Filter(
                 text,
                 exact,
-                exact ? ShardHash.shardOf(text, shards) : -1,
+                exact ? ShardHash.shardOf(text, scope.shards()) : -1,
                 query.flag("keys_only") ? SseText.KEYS_ONLY : SseText.WITH_VALUES);
         // Empty is none: a client that has seen no event yet may send such a header and mean 'from'.
         Optional<String> cursor = Optional.ofNullable(request.getHeader(LAST_EVENT_ID))
@@ -131,7 +129,7 @@ public class WatchRoute {
         // The context of the event loop itself, not of this request: what a task for each watch and batch costs counts.
         Context context = vertx.getOrCreateContext();
         Context loop = context instanceof ContextInternal internal ? internal.unwrap() : context;
-        new Watch(request, loop).start(filter, cursor);
+        new Watch(request, scope, loop).start(filter, cursor);
     }
 
     private void begin(HttpServerResponse response) {
@@ -146,20 +144,30 @@ public class WatchRoute {
     private final class Watch implements Sink {
         private final HttpServerRequest request;
         private final HttpServerResponse response;
+        private final KeyScope scope;
         private final Context context;
-        private Optional<Subscription> subscription = Optional.empty();
+        private Runnable unsubscribe = () -> {};
         private long timer;
         private boolean open;
 
-        Watch(HttpServerRequest request, Context context) {
+        Watch(HttpServerRequest request, KeyScope scope, Context context) {
+            this.scope = scope;
             this.request = request;
             this.response = request.response();
             this.context = context;
         }
 
         void start(Filter filter, Optional<String> cursor) {
-            Subscription made = feed.subscribe(filter, cursor, this, context);
-            subscription = Optional.of(made);
+            unsubscribe = scope.keyspace().isKeyTable()
+                    ? feed.subscribe(filter, cursor, this, context)::close
+                    : keyspaces.subscribe(
+                            scope.keyspace(),
+                            scope.backend().orElseThrow(),
+                            filter,
+                            cursor,
+                            this,
+                            this::refused,
+                            context);
             response.closeHandler(gone -> close());
             response.exceptionHandler(broken -> close());
             timer = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> {
@@ -186,12 +194,16 @@ public class WatchRoute {
         }
 
         private void recheck() {
-            access.refusalNow(request, PATH).ifPresent(refused -> {
-                close();
-                if (!response.ended() && !response.closed()) {
-                    last(SseText.refused(refused), LAST_EVENT_MS);
-                }
-            });
+            access.refusalNow(request, scope.path(PATH)).ifPresent(this::refused);
+        }
+
+        private void refused(ApiException why) {
+            close();
+            if (!open) {
+                calls.fail(request, why);
+            } else if (!response.ended() && !response.closed()) {
+                last(SseText.refused(why), LAST_EVENT_MS);
+            }
         }
 
         @Override
@@ -232,7 +244,7 @@ public class WatchRoute {
 
         private void close() {
             vertx.cancelTimer(timer);
-            subscription.ifPresent(Subscription::close);
+            unsubscribe.run();
         }
     }
 }

@@ -36,7 +36,11 @@ final class DocumentedCalls {
                 .properties()
                 .forEach(path -> path.getValue().fieldNames().forEachRemaining(method -> {
                     String verb = method.toUpperCase(Locale.ROOT) + " ";
-                    Pattern call = Pattern.compile(verb + path.getKey().replaceAll("\\{\\w+}", ".+") + "(\\?.*)?");
+                    Pattern call = Pattern.compile(verb
+                            + path.getKey()
+                                    .replace("/keyspaces/{name}", "/keyspaces/[^/]+")
+                                    .replaceAll("\\{\\w+}", ".+")
+                            + "(\\?.*)?");
                     if (METHODS.contains(method)
                             && asked.stream()
                                     .noneMatch(each -> call.matcher(each).matches())) {

@@ -92,12 +92,21 @@ class TokenWalkTest {
         assertThat(wrong).isEmpty();
     }
 
-    /** The table covers every route: other tests check that the routes, the access rules and the documents agree. */
+    /** A call of the stores that the table does not name must need an administrator. Its parameter keeps it from running. */
     @Test
-    void everyDocumentedCallIsInTheTable() throws IOException {
+    void everyOtherDocumentedCallIsForAdministrators() throws IOException {
+        List<String> others = DocumentedCalls.missing("store", TokenWalk.calls(TokenWalk.STORE));
+        List<String> wrong = new ArrayList<>();
+        others.forEach(call -> walk(wrong, store, call.replaceAll("\\{\\w+}", "none") + "?no=1 401 403 403 403 +"));
+
+        assertThat(others).contains("DELETE /v1/keyspaces/{name}");
+        assertThat(wrong).isEmpty();
+    }
+
+    /** Other tests check that the routes, the access rules and the documents agree. */
+    @Test
+    void everyDocumentedCallOfTheCoordinatorsIsInTheTable() throws IOException {
         List<String> ofCoordinators = TokenWalk.calls(TokenWalk.COORDINATOR);
-        assertThat(DocumentedCalls.missing("store", TokenWalk.calls(TokenWalk.STORE)))
-                .isEmpty();
         assertThat(DocumentedCalls.missing("coordinator", ofCoordinators)).isEmpty();
         assertThat(DocumentedCalls.missing("store", ofCoordinators))
                 .as("what no row asks for is seen")

@@ -1,5 +1,9 @@
 package dev.ashlar.acceptance.dashboard;
 
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -30,6 +34,37 @@ class KeysPageTest extends Dashboard {
         browser.load(page + "#/keys/long%2Fa%2F");
         browser.click("More");
         browser.awaitTrue("document.querySelectorAll('#keys tbody tr').length === 200");
+    }
+
+    @Test
+    void theKeysOfAKeyspaceAreBrowsedAndEditedThere() throws Exception {
+        URI team = URI.create(cluster.stores().getFirst().ports().url() + "/v1/keyspaces/team-b");
+        http.send(HttpRequest.newBuilder(team).PUT(BodyPublishers.noBody()).build(), BodyHandlers.discarding());
+        post(
+                "/v1/keyspaces/team-b/batch",
+                "{\"op\":\"put\",\"key\":\"shared\",\"text\":\"of the team\"}",
+                "application/x-ndjson");
+        put("shared", "of no keyspace");
+
+        browser.load(page + "#/keyspaces");
+        browser.click("team-b");
+        browser.awaitText("of the team");
+        picture("keyspace-keys", WIDE, false);
+        browser.click("shared");
+        browser.click("Edit");
+        browser.type("text", "edited");
+        browser.click("Save");
+        browser.awaitText("Saved.");
+
+        assertThat(http.send(
+                                HttpRequest.newBuilder(URI.create(team + "/kv/shared"))
+                                        .build(),
+                                BodyHandlers.ofString())
+                        .body())
+                .isEqualTo("edited");
+        assertThat(stored("shared")).isEqualTo("of no keyspace");
+        browser.click("Leave this keyspace");
+        browser.awaitText("of no keyspace");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.ashlar.acceptance.etcd;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,6 +34,12 @@ class EtcdAfterFinalizeTest {
             assertThat(AshlarCli.run(etcd.cluster(), "keyspace", "create", "team-a")
                             .output())
                     .contains("ashlar finalize");
+
+            for (String keyspace : List.of("team-a", "default")) {
+                assertThat(new KeyspaceHttp(store, keyspace).send("PUT", "/kv/old/0", "lost"))
+                        .startsWith("409")
+                        .contains("ashlar finalize");
+            }
 
             etcd.upgrade();
             etcd.finalized();

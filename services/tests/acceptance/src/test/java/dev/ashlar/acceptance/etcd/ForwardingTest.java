@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -238,6 +239,15 @@ class ForwardingTest {
             assertThat(responses.next().at("/result/events/0/kv/key").asText()).isEqualTo("YQ==");
         } finally {
             assertThat(AshlarCli.run(cluster, "undrain", leaving.name()).exit()).isZero();
+        }
+    }
+
+    /** The HTTP API in a named keyspace, at the leader, the followers and the store without a replica. */
+    @Nested
+    class InAKeyspace extends KeyspaceOverHttp {
+        @Override
+        LocalCluster cluster() {
+            return cluster;
         }
     }
 

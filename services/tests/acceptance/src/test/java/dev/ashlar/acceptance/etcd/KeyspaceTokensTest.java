@@ -3,7 +3,9 @@ package dev.ashlar.acceptance.etcd;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -92,11 +94,40 @@ class KeyspaceTokensTest {
                         .contains("the role admin");
             }
 
+            theSameGrantsHoldOverHttp(cluster, store);
             theTokenSelectsItsKeyspaceAtAnAddress(store);
             aCallerWithoutATokenLearnsNoKeyspace(store);
             leasesFollowTheRightsOnKeys(store);
             aWrongTokenShutsOutNoOtherClient(store);
         }
+    }
+
+    private void theSameGrantsHoldOverHttp(LocalCluster cluster, ServerProcess store) {
+        String team = "/v1/keyspaces/team-a";
+        String puts =
+                "[{\"op\":\"put\",\"key\":\"app/a\",\"text\":\"\"},{\"op\":\"put\",\"key\":\"shop/a\",\"text\":\"\"}]";
+        Function<String, KeyspaceHttp> as = caller -> new KeyspaceHttp(store, "", tokens.get(caller));
+
+        assertThat(AshlarCli.run(cluster, "-k", "team-a", "get", "shop/cart", "--token", tokens.get("reader"))
+                        .output())
+                .isEqualTo("full");
+        assertThat(as.apply("reader").send("PUT", team + "/kv/shop/cart", "")).startsWith("403");
+        assertThat(as.apply("reader").send("GET", team + "/kv", "")).startsWith("403");
+        assertThat(as.apply("reader").send("GET", team + "/watch", "")).startsWith("403");
+        assertThat(as.apply("reader").send("GET", team + "/kv?prefix=shop/", "", "Accept", "application/x-ndjson"))
+                .contains("shop/cart");
+        assertThat(as.apply("app").send("POST", team + "/txn", "{\"then\":" + puts + "}"))
+                .startsWith("403");
+        assertThat(as.apply("app").send("POST", team + "/batch", "{\"items\":" + puts + "}"))
+                .containsSubsequence("207", "201", "app/a", "403", "shop/a");
+        for (String elsewhere : List.of("/v1", "/v1/keyspaces/default", "/v1/keyspaces/team-b")) {
+            assertThat(as.apply("admin").send("PUT", elsewhere + "/kv/shop/cart", ""))
+                    .startsWith("403");
+            assertThat(as.apply("admin").send("POST", elsewhere + "/txn", "{\"then\":" + puts + "}"))
+                    .startsWith("403");
+        }
+        assertThat(as.apply("admin").send("POST", team + "/txn/../rows?backup=b", ""))
+                .startsWith("403");
     }
 
     private void theTokenSelectsItsKeyspaceAtAnAddress(ServerProcess store) {

@@ -37,7 +37,7 @@ public final class CompletionCommand implements Command {
           # Options that say which cluster is meant are handed on, so that it is the one that is asked for names.
           for i in $(printf %s "${line%"$word"}"); do
             case "$last" in
-              -e|--endpoint|--context|--token-file|--cacert)
+              -e|--endpoint|-k|--keyspace|--context|--token-file|--cacert)
                 case "$i" in "~/"*) i="$HOME/${i#??}" ;; esac
                 cluster="$cluster $last $i" ;;
               -o|--output|--token|--timeout) ;;
@@ -89,6 +89,11 @@ public final class CompletionCommand implements Command {
                 .examples(
                         "  source <(ashlar completion)                  for this shell",
                         "  ashlar completion > ~/.local/share/bash-completion/completions/ashlar");
+    }
+
+    @Override
+    public boolean usesKeyspace() {
+        return true;
     }
 
     @Override

@@ -37,6 +37,11 @@ public final class DelCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session root, Given given) throws InterruptedException {
         String key = given.text("KEY");
         Long ifRevision = given.number("--if-revision");

@@ -47,6 +47,11 @@ public final class DiffCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         String scope = given.text("PREFIX");

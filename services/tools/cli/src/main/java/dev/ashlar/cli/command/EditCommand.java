@@ -33,6 +33,11 @@ public final class EditCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session root, Given given) throws InterruptedException {
         String key = given.text("KEY");
         WriteOptions options = Arguments.withTtl(Arguments.writeOptions(null, null), given.text("--ttl"));

@@ -43,12 +43,17 @@ public final class ExportCommand implements Command {
                         "Read the keys from a backup, as `ashlar restore` names it; the cluster is not asked."
                                 + " A key with a lease gets the TTL of its lease.")
                 .flag("--exact", "With --from: only the key that is named PREFIX.")
-                .option("--keyspace", "NAME", "With --from: the keys of this keyspace of etcd's API.")
                 .examples(
                         "  ashlar export app/ > app.jsonl",
+                        "  ashlar export app/ | ashlar -k team-a import -                     copy keys into a keyspace",
                         "  ashlar export app/ --context prod | ashlar import - --context staging",
                         "  ashlar export --from old.backup app/ | ashlar diff - app/          what has changed since",
                         "  ashlar export --from old.backup app/db --exact | ashlar import -   bring one key back");
+    }
+
+    @Override
+    public boolean usesKeyspace() {
+        return true;
     }
 
     @Override
@@ -57,8 +62,8 @@ public final class ExportCommand implements Command {
         if (given.has("--from")) {
             return fromBackup(root, given, prefix == null ? "" : prefix);
         }
-        if (given.has("--exact") || given.has("--keyspace")) {
-            throw new CliException(ExitCode.USAGE, "--exact and --keyspace need --from; nothing was sent");
+        if (given.has("--exact")) {
+            throw new CliException(ExitCode.USAGE, "--exact needs --from; nothing was sent");
         }
         KeyPages pages = new KeyPages(root.stores(), prefix == null ? Map.of() : Map.of("prefix", prefix), null);
         PrintStream out = root.terminal().out();
@@ -107,7 +112,7 @@ public final class ExportCommand implements Command {
     private int fromBackup(Session root, Given given, String prefix) {
         PrintStream out = root.terminal().out();
         PrintStream err = root.terminal().err();
-        Optional<String> keyspace = Optional.ofNullable(given.text("--keyspace"));
+        Optional<String> keyspace = root.namedKeyspace();
         Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
         AtomicLong count = new AtomicLong();
         try (BackupSource source = BackupSource.of(given.text("--from"), root.terminal())) {

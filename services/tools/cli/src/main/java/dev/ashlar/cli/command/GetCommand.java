@@ -46,6 +46,11 @@ public final class GetCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session root, Given given) throws InterruptedException {
         String key = given.text("KEY");
         Answer answer = root.stores().send(Call.get(Paths.key(key) + Paths.query(consistency(given))));

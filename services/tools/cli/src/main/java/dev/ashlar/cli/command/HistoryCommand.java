@@ -42,6 +42,11 @@ public final class HistoryCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session root, Given given) throws InterruptedException {
         String key = given.text("KEY");
         Long at = given.number("--at");

@@ -78,6 +78,11 @@ public final class ImportCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         prefix = given.text("--prefix", "");

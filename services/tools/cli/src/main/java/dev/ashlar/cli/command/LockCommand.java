@@ -77,6 +77,11 @@ public final class LockCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         name = given.text("NAME");

@@ -26,6 +26,11 @@ public final class LocksCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session root, Given given) throws InterruptedException {
         Map<String, String> query = new LinkedHashMap<>();
         query.put("prefix", given.text("PREFIX", ""));

@@ -56,6 +56,11 @@ public final class LsCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         keysOnly = given.has("--keys-only");

@@ -40,7 +40,6 @@ public final class MigrateCommand implements Command {
                                 + " interruption the same command continues. After the cutover it checks that etcd has"
                                 + " not moved since.")
                 .option("--from", "URL", "Client URL of a member of the etcd.")
-                .option("--keyspace", "NAME", "The keyspace. Default: default.")
                 .option("--from-cacert", "FILE", "CA certificate (PEM) of the etcd. Default: ETCDCTL_CACERT.")
                 .option("--from-cert", "FILE", "Client certificate (PEM) for the etcd. Default: ETCDCTL_CERT.")
                 .option("--from-key", "FILE", "Private key (PEM) of that certificate. Default: ETCDCTL_KEY.")
@@ -64,11 +63,16 @@ public final class MigrateCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         if (given.has("--abort") && (given.has("--dry-run") || given.has("--cutover"))) {
             throw usage("--abort excludes --dry-run and --cutover");
         }
-        String keyspace = given.text("--keyspace", "default");
+        String keyspace = session.keyspace();
         try (ApiClient stores = session.busyStores()) {
             if (given.has("--abort")) {
                 return report(session, keyspace, Migration.abort(stores, keyspace));

@@ -63,6 +63,11 @@ public final class PutCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) {
         root = session;
         key = given.text("KEY");

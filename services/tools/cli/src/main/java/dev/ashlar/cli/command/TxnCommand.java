@@ -66,6 +66,11 @@ public final class TxnCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         source = given.text("@FILE|-");

@@ -73,6 +73,11 @@ public final class WatchCommand implements Command {
     }
 
     @Override
+    public boolean usesKeyspace() {
+        return true;
+    }
+
+    @Override
     public int run(Session session, Given given) throws InterruptedException {
         root = session;
         prefix = given.text("PREFIX", "");

@@ -1,0 +1,39 @@
+package dev.ashlar.access.filter;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A path of a call for keys that names its keyspace, such as {@code /v1/keyspaces/team-a/kv/x}. The access filter and the routes
+ * both use this parser, so that they agree on the keyspace and the key.
+ *
+ * @param keyspace as it stands in the path; not checked
+ * @param plain path of the same call without a keyspace, such as {@code /v1/kv/x}
+ */
+public record KeyspacePath(String keyspace, String plain) {
+    public static final String PREFIX = "/v1/keyspaces/";
+
+    private static final Set<String> CALLS = Set.of("kv", "txn", "batch", "watch", "history", "locks");
+
+    /** Empty for any other path, and for null. */
+    public static Optional<KeyspacePath> of(String path) {
+        int slash = path != null && path.startsWith(PREFIX) ? path.indexOf('/', PREFIX.length()) : -1;
+        if (slash < 0) {
+            return Optional.empty();
+        }
+        int end = path.indexOf('/', slash + 1);
+        return CALLS.contains(path.substring(slash + 1, end < 0 ? path.length() : end))
+                ? Optional.of(new KeyspacePath(path.substring(PREFIX.length(), slash), "/v1" + path.substring(slash)))
+                : Optional.empty();
+    }
+
+    /** A path without its keyspace; any other path as it is. */
+    public static String plain(String path) {
+        return of(path).map(KeyspacePath::plain).orElse(path);
+    }
+
+    /** The path of a call, such as {@code /v1/txn}, in a keyspace. */
+    public static String in(String keyspace, String plain) {
+        return PREFIX + keyspace + plain.substring("/v1".length());
+    }
+}

@@ -1,0 +1,194 @@
+package dev.ashlar.store.etcd;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import io.smallrye.common.annotation.NonBlocking;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import org.eclipse.microprofile.openapi.annotations.Operation;
+import org.eclipse.microprofile.openapi.annotations.enums.ParameterIn;
+import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
+import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
+import org.eclipse.microprofile.openapi.annotations.tags.Tag;
+
+import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.access.filter.Permission;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCreation;
+import dev.ashlar.etcd.proto.KeyspaceDeletion;
+import dev.ashlar.etcd.proto.KeyspaceReport;
+import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.store.http.AccessRoute;
+import dev.ashlar.store.http.Resources;
+
+/** {@code /v1/keyspaces}: lists the keyspaces, creates and deletes them, and sets their limits. Every request may be sent twice. */
+@Path("/v1/keyspaces")
+@NonBlocking
+@Produces(MediaType.APPLICATION_JSON)
+@Tag(name = "cluster")
+@APIResponse(responseCode = "409", ref = "conflict")
+@APIResponse(responseCode = "503", ref = "unavailable")
+public class KeyspacesResource {
+    private static final int REQUESTS_PER_S_MAX = 9_999_999;
+
+    @RegisterForReflection
+    public record KeyspaceList(
+            @Schema(required = true) List<Keyspace> keyspaces,
+
+            @Schema(description = "Declarations of keyspaces that cannot be read")
+            List<String> problems) {}
+
+    @RegisterForReflection
+    @Schema(requiredProperties = {"name", "revision", "bytes", "quota_bytes", "requests_per_s", "full"})
+    public record Keyspace(
+            String name,
+            long revision,
+
+            @Schema(description = "Size of all stored changes")
+            long bytes,
+
+            @Schema(description = "0 for none") long quotaBytes,
+
+            @Schema(description = "Limit at each store; 0 for none")
+            int requestsPerS,
+
+            @Schema(description = "Whether 95 % of the quota are used")
+            boolean full) {}
+
+    @RegisterForReflection
+    @Schema(requiredProperties = {"name", "quota_bytes", "requests_per_s"})
+    public record KeyspaceLimits(String name, long quotaBytes, int requestsPerS) {}
+
+    private final LeaderCalls leader;
+    private final EtcdBackends backends;
+    private final AccessRoute access;
+    private final KeyspaceAudit audit;
+    private final DeclaredKeyspaces declared;
+
+    @Inject
+    KeyspacesResource(
+            LeaderCalls leader,
+            EtcdBackends backends,
+            AccessRoute access,
+            KeyspaceAudit audit,
+            DeclaredKeyspaces declared) {
+        this.leader = leader;
+        this.backends = backends;
+        this.access = access;
+        this.audit = audit;
+        this.declared = declared;
+    }
+
+    static void register(@Observes Router router, Resources resources) {
+        resources.allow(router, "/v1/keyspaces", "GET, HEAD");
+        resources.allow(router, "/v1/keyspaces/:name", "PUT, DELETE");
+    }
+
+    @GET
+    @Operation(operationId = "keyspaces", summary = "The keyspaces that the token is for")
+    @APIResponse(responseCode = "200", description = "In the order of their names")
+    public CompletionStage<KeyspaceList> list(@Context HttpServerRequest request) {
+        QueryString.parse(request.query(), Set.of());
+        return response(leader.report()).thenApply(report -> permitted(request, report));
+    }
+
+    private KeyspaceList permitted(HttpServerRequest request, KeyspaceReport report) {
+        return new KeyspaceList(
+                report.getKeyspacesList().stream()
+                        .filter(keyspace -> access.permits(request, new Permission.Keyspace(keyspace.getName())))
+                        .map(KeyspacesResource::keyspace)
+                        .toList(),
+                declared.problems().entrySet().stream()
+                        .filter(problem -> access.permits(request, new Permission.Keyspace(problem.getKey())))
+                        .map(Map.Entry::getValue)
+                        .toList());
+    }
+
+    private static Keyspace keyspace(KeyspaceState state) {
+        return new Keyspace(
+                state.getName(),
+                state.getRevision(),
+                state.getBytes(),
+                state.getQuotaBytes(),
+                state.getRequestsPerS(),
+                FullKeyspaces.isFull(state.getBytes(), state.getQuotaBytes()));
+    }
+
+    @PUT
+    @Path("/{name}")
+    @Operation(operationId = "putKeyspace", summary = "Create a keyspace, or set both of its limits")
+    @Parameter(
+            name = "quota_bytes",
+            in = ParameterIn.QUERY,
+            description = "Limit for the size of all stored changes; 0 for none",
+            schema = @Schema(type = SchemaType.INTEGER, format = "int64", minimum = "0", defaultValue = "0"))
+    @Parameter(
+            name = "requests_per_s",
+            in = ParameterIn.QUERY,
+            description = "Limit for the requests per second at each store; 0 for the default",
+            schema =
+                    @Schema(
+                            type = SchemaType.INTEGER,
+                            format = "int32",
+                            minimum = "0",
+                            maximum = "" + REQUESTS_PER_S_MAX,
+                            defaultValue = "0"))
+    @APIResponse(responseCode = "200", description = "The keyspace exists with these limits")
+    @APIResponse(responseCode = "504", ref = "unknown")
+    public CompletionStage<KeyspaceLimits> put(
+            @Parameter(ref = "keyspace") @PathParam("name") String name, @Context HttpServerRequest request) {
+        QueryString query = QueryString.parse(request.query(), Set.of("quota_bytes", "requests_per_s"));
+        long quotaBytes = query.number("quota_bytes", 0, Long.MAX_VALUE, 0);
+        int requestsPerS = query.number("requests_per_s", 0, REQUESTS_PER_S_MAX, 0);
+        backends.checkName(name);
+        KeyspaceCreation creation = KeyspaceCreation.newBuilder()
+                .setName(name)
+                .setQuotaBytes(quotaBytes)
+                .setRequestsPerS(requestsPerS)
+                .build();
+        Future<byte[]> applied =
+                leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build());
+        return response(audit.event("keyspace_set", audit.actor(request), KeyspaceAudit.words(creation), applied)
+                .map(new KeyspaceLimits(name, quotaBytes, requestsPerS)));
+    }
+
+    @DELETE
+    @Path("/{name}")
+    @Operation(operationId = "deleteKeyspace", summary = "Delete a keyspace with all its keys")
+    @APIResponse(responseCode = "204", description = "Deleted")
+    @APIResponse(responseCode = "404", ref = "notFound")
+    @APIResponse(responseCode = "504", ref = "unknown")
+    public CompletionStage<Void> delete(
+            @Parameter(ref = "keyspace") @PathParam("name") String name, @Context HttpServerRequest request) {
+        QueryString.parse(request.query(), Set.of());
+        Future<byte[]> applied = leader.apply(KeyspaceCommand.newBuilder()
+                .setDeletion(KeyspaceDeletion.newBuilder().setName(name))
+                .build());
+        return response(audit.event(
+                        "keyspace_deleted", audit.actor(request), "delete keyspace " + LogLine.escape(name), applied)
+                .mapEmpty());
+    }
+
+    private static <T> CompletionStage<T> response(Future<T> result) {
+        return result.recover(failed -> Future.failedFuture(Problems.of(failed)))
+                .toCompletionStage();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.ashlar.store.http;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.quarkus.smallrye.openapi.OpenApiFilter;
+import org.eclipse.microprofile.openapi.OASFactory;
+import org.eclipse.microprofile.openapi.OASFilter;
+import org.eclipse.microprofile.openapi.models.OpenAPI;
+import org.eclipse.microprofile.openapi.models.Operation;
+import org.eclipse.microprofile.openapi.models.PathItem;
+import org.eclipse.microprofile.openapi.models.parameters.Parameter;
+import org.eclipse.microprofile.openapi.models.responses.APIResponse;
+import org.eclipse.microprofile.openapi.models.responses.APIResponses;
+
+import dev.ashlar.access.filter.KeyspacePath;
+
+/**
+ * Completes the OpenAPI document during the build: every call gets the errors of the request path, and the calls for keys get
+ * their paths in a keyspace.
+ */
+@OpenApiFilter(stages = OpenApiFilter.RunStage.BUILD)
+public class ApiDocument implements OASFilter {
+    private static final Map<String, String> OF_EVERY_CALL = Map.of(
+            "400", "invalid",
+            "401", "unauthenticated",
+            "403", "forbidden",
+            "405", "notAllowed",
+            "429", "later",
+            "500", "internal");
+
+    private static final Map<String, String> OF_A_KEYSPACE = Map.of("409", "conflict");
+
+    private static final List<String> FOR_KEYS = List.of("/v1/kv/{key}", "/v1/kv", "/v1/batch", "/v1/txn", "/v1/watch");
+
+    @Override
+    public Operation filterOperation(Operation operation) {
+        return operation.responses(with(operation.getResponses(), OF_EVERY_CALL));
+    }
+
+    @Override
+    public void filterOpenAPI(OpenAPI document) {
+        for (String path : FOR_KEYS) {
+            PathItem plain = document.getPaths().getPathItem(path);
+            List<Parameter> parameters = new ArrayList<>();
+            parameters.add(OASFactory.createParameter().ref("keyspace"));
+            parameters.addAll(plain.getParameters() == null ? List.of() : plain.getParameters());
+            PathItem named = OASFactory.createPathItem().parameters(parameters);
+            plain.getOperations().forEach((method, operation) -> named.setOperation(method, inKeyspace(operation)));
+            document.getPaths().addPathItem(KeyspacePath.in("{name}", path), named);
+        }
+    }
+
+    private static Operation inKeyspace(Operation plain) {
+        return OASFactory.createOperation()
+                .operationId(plain.getOperationId() + "InKeyspace")
+                .summary(plain.getSummary())
+                .description(
+                        "As " + plain.getOperationId() + ", in a keyspace. Only the keyspace default of a cluster with"
+                                + " one shard takes a ttl or a fence.")
+                .addTag("keyspaces")
+                .parameters(plain.getParameters())
+                .requestBody(plain.getRequestBody())
+                .responses(with(plain.getResponses(), OF_A_KEYSPACE));
+    }
+
+    /** @param errors names of responses in the components, by their status */
+    private static APIResponses with(APIResponses own, Map<String, String> errors) {
+        Map<String, APIResponse> all = new TreeMap<>(own.getAPIResponses());
+        errors.forEach((status, name) ->
+                all.putIfAbsent(status, OASFactory.createAPIResponse().ref(name)));
+        APIResponses responses = OASFactory.createAPIResponses();
+        all.forEach(responses::addAPIResponse);
+        return responses;
+    }
+}

@@ -1,0 +1,187 @@
+package dev.ashlar.store.http;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import io.vertx.ext.web.RoutingContext;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.filter.KeyspacePath;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.kv.KeyTableStatus;
+import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.replica.Replicas;
+
+/**
+ * The step between the access filter and a route for keys, which gives the route its {@link KeyScope}. For a path below
+ * {@code /v1/keyspaces/{name}}:
+ *
+ * <ol>
+ *   <li>Refuse the request until the cluster is finalized: an older store may lead until then.
+ *   <li>Find the keyspace. With one shard, {@code default} is the key table.
+ *   <li>Admit the request within the rate and the memory of the keyspace, as etcd's port does.
+ * </ol>
+ *
+ * <p>Quotas, restores and etcd's logins are checked where the command is applied or the keys are read. On event loops.
+ */
+@Singleton
+public class KeyScopes {
+    /** A route for keys. What it throws becomes the response. */
+    public interface Handler {
+        void handle(RoutingContext routing, KeyScope scope);
+    }
+
+    private final ClusterMap map;
+    private final Replicas replicas;
+    private final KeyspaceDirectory directory;
+    private final RouteSupport calls;
+    private final Access access;
+
+    @Inject
+    KeyScopes(ClusterMap map, Replicas replicas, KeyspaceDirectory directory, RouteSupport calls, Access access) {
+        this.map = map;
+        this.replicas = replicas;
+        this.directory = directory;
+        this.calls = calls;
+        this.access = access;
+    }
+
+    /** Says why a keyspace has no locks, in place of a 404. */
+    void register(@Observes Router router) {
+        router.route().order(RouteSupport.ORDER).handler(routing -> {
+            if (KeyspacePath.of(routing.request().path())
+                    .filter(path -> path.plain().startsWith("/v1/locks"))
+                    .isPresent()) {
+                calls.fail(routing.request(), KeyspaceRef.noLocks());
+            } else {
+                routing.next();
+            }
+        });
+    }
+
+    /**
+     * Registers a call, such as {@code /v1/txn}, at its own path and in every keyspace.
+     *
+     * @param methods the methods of this handler, separated by commas and blanks
+     * @param allowed all methods of the path. Those that are not in {@code methods} are left to another handler
+     */
+    public void on(Router router, String path, String methods, String allowed, Handler handler) {
+        Set<String> own = Set.of(methods.split(", "));
+        for (boolean isNamed : List.of(false, true)) {
+            router.route(isNamed ? KeyspacePath.in(":name", path) : path)
+                    .order(RouteSupport.ORDER)
+                    .handler(routing -> {
+                        HttpServerRequest request = routing.request();
+                        calls.guarded(request, () -> {
+                            if (own.contains(request.method().name())) {
+                                Optional<KeyspacePath> named = isNamed
+                                        ? Optional.of(KeyspacePath.of(routing.normalizedPath())
+                                                .orElseThrow())
+                                        : Optional.empty();
+                                enter(request, named, scope -> handler.handle(routing, scope));
+                            } else {
+                                RouteSupport.checkMethod(request, path, allowed);
+                                routing.next();
+                            }
+                        });
+                    });
+        }
+    }
+
+    /** Registers the only handler of a call. */
+    public void on(Router router, String path, String methods, Handler handler) {
+        on(router, path, methods, methods, handler);
+    }
+
+    /** Runs a route in the scope of a request, now or when its keyspace is found. Throws, or responds with a refusal. */
+    void enter(HttpServerRequest request, Optional<KeyspacePath> named, Consumer<KeyScope> route) {
+        int shards = calls.shards(map);
+        if (named.isEmpty()) {
+            route.accept(KeyScope.ofKeyTables(shards));
+            return;
+        }
+        if (replicas.format() < KeyTableStatus.FORMAT) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
+        }
+        Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
+        boolean waits = !found.isComplete();
+        if (waits) {
+            request.pause();
+        }
+        found.onComplete(result -> calls.guarded(request, () -> {
+            if (waits) {
+                // The body arrives in a later task, when the route has set its handlers or paused again.
+                request.resume();
+            }
+            if (result.failed()) {
+                throw result.cause() instanceof ApiException refused
+                        ? refused
+                        : new IllegalStateException(result.cause());
+            }
+            if (!request.response().closed()) {
+                admit(request, named.get(), result.result().backend().load());
+                route.accept(scope(named.get().keyspace(), result.result(), shards));
+            }
+        }));
+    }
+
+    private KeyScope scope(String name, KeyspaceDirectory.Entry entry, int shards) {
+        boolean isKeyTable = shards == 1 && entry.number() == Keyspaces.DEFAULT;
+        return new KeyScope(
+                name, isKeyTable ? KeyspaceRef.KEY_TABLE : reference(entry.number()), 1, Optional.of(entry.backend()));
+    }
+
+    /** A keyspace that is not the key table, for a request that has passed the access filter. */
+    public KeyspaceRef reference(int number) {
+        return new KeyspaceRef(number, access.isOn());
+    }
+
+    private static void admit(HttpServerRequest request, KeyspacePath path, Load load) {
+        ConnectionMemory memory = ConnectionMemory.of(request);
+        memory.chargeTo(load.account());
+        if (isForwardedRead(request, path)) {
+            return; // The store that the client called has counted it.
+        }
+        boolean isShort =
+                AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
+        try {
+            memory.atEnd(isShort ? load.request(0) : load.stream());
+        } catch (EtcdException beyondLimits) {
+            throw overloaded(path.keyspace());
+        }
+    }
+
+    private static boolean isForwardedRead(HttpServerRequest request, KeyspacePath path) {
+        return request.headers().contains(Headers.FORWARDED)
+                && AccessFilter.isPeer(request)
+                && path.plain().startsWith(KvRoute.PREFIX)
+                && (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD));
+    }
+
+    static ApiException overloaded(String keyspace) {
+        return new ApiException(
+                ErrorCode.TOO_MANY_REQUESTS,
+                "the keyspace '" + keyspace
+                        + "' is beyond its rate limit or its share of this store. Nothing was changed",
+                1_000);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.ashlar.store.http;
+
+import java.nio.charset.StandardCharsets;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import jakarta.ws.rs.NotFoundException;
+import jakarta.ws.rs.core.Response;
+
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
+
+import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.answer.UnroutedRequests;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.membership.Membership;
+
+/**
+ * Makes the resources of {@code quarkus-rest} respond as the other routes do. Their requests pass the recorder, the access filter
+ * and the admission like all others; a path without a row in {@link AccessRoute#RULES} needs an administrator.
+ */
+@Singleton
+public class Resources {
+    private static final Logger LOG = Logger.getLogger(Resources.class);
+
+    private final RouteSupport calls;
+    private final Membership membership;
+
+    @Inject
+    Resources(RouteSupport calls, Membership membership) {
+        this.calls = calls;
+        this.membership = membership;
+    }
+
+    /**
+     * Declares a path of a resource. Other methods get 405 with {@code Allow}, which the framework leaves out, and a client that
+     * prefers another media type gets JSON in place of an empty 406.
+     *
+     * @param path with parameters as in {@code /v1/keyspaces/:name}
+     * @param methods separated by commas and blanks
+     */
+    public void allow(Router router, String path, String methods) {
+        router.route(path).order(RouteSupport.ORDER).handler(routing -> {
+            HttpServerRequest request = routing.request();
+            calls.guarded(request, () -> {
+                RouteSupport.checkMethod(request, path, methods);
+                if (request.path().contains(";")) {
+                    // The framework would take "a;b" for the name "a" with a matrix parameter.
+                    throw new ApiException(ErrorCode.INVALID_ARGUMENT, "this path cannot contain ';'");
+                }
+                request.headers().set(HttpHeaders.ACCEPT, Headers.JSON);
+                routing.addHeadersEndHandler(head -> {
+                    if (request.response().getStatusCode() == 200) {
+                        request.response()
+                                .putHeader(HttpHeaders.CONTENT_TYPE, Headers.JSON)
+                                .putHeader(Headers.SERVED_BY, membership.name());
+                    }
+                });
+                routing.next();
+            });
+        });
+    }
+
+    @ServerExceptionMapper
+    public Response refused(ApiException problem, HttpServerRequest request) {
+        ProblemAnswer.advise(request, problem);
+        return Response.status(problem.code().status())
+                .type(ProblemAnswer.MEDIA_TYPE)
+                .entity(ProblemAnswer.body(problem.code(), String.valueOf(problem.getMessage()))
+                        .getBytes(StandardCharsets.UTF_8))
+                .build();
+    }
+
+    @ServerExceptionMapper
+    public Response notFound(NotFoundException unrouted, HttpServerRequest request) {
+        return refused(UnroutedRequests.nothingHere(), request);
+    }
+
+    @ServerExceptionMapper
+    public Response failed(RuntimeException bug, HttpServerRequest request) {
+        LOG.errorf(bug, "%s %s", request.method(), request.path());
+        return refused(new ApiException(ErrorCode.INTERNAL, "the request failed; see the log of the store"), request);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.ashlar.store.kv;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import com.google.protobuf.UnsafeByteOperations;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.MvccKeyspace;
+import dev.ashlar.etcd.state.WritableKeyspace;
+
+/**
+ * The keys of a keyspace that is not the key table, for one command of the HTTP API. The command writes the same rows as one of
+ * etcd's API. Its changes take no revision of the shard and leave no event in the shard's history, so the ETag of a key is its
+ * {@code mod_revision}. Engine thread only.
+ */
+final class KeyspaceStore implements KeyStore {
+    private final Keyspaces keyspaces;
+    private final MvccKeyspace table;
+    private final KeySource keys;
+    private final long timeMs;
+
+    private KeyspaceStore(Keyspaces keyspaces, MvccKeyspace table, int number, long timeMs) {
+        this.keyspaces = keyspaces;
+        this.table = table;
+        this.keys = TableSource.ofKeyspace(table.rows(), number);
+        this.timeMs = timeMs;
+    }
+
+    /** Throws an {@link ApiException} when the command may not use the keyspace now. */
+    static KeyspaceStore open(Keyspaces keyspaces, KeyspaceRef keyspace, long timeMs) {
+        WritableKeyspace found = keyspaces.get(keyspace.number()).orElseThrow(KeyspaceRef::deleted);
+        if (!(found instanceof MvccKeyspace table)) {
+            throw new ApiException(
+                    ErrorCode.NO_LEADER,
+                    "shard 0 has not begun its migration to data format 4. Nothing was changed; see `ashlar status`");
+        }
+        keyspace.checkLogins(table.auth());
+        KeyspaceRef.checkThatOpen(table);
+        return new KeyspaceStore(keyspaces, table, keyspace.number(), timeMs);
+    }
+
+    @Override
+    public KeySource keys() {
+        return keys;
+    }
+
+    @Override
+    public Optional<KvResult> refusal(long putBytes) {
+        return putBytes == 0 || table.hasRoomFor(putBytes)
+                ? Optional.empty()
+                : Optional.of(new KvResult.Rejected(
+                        ErrorCode.KEYSPACE_FULL,
+                        "the keyspace has reached its quota, nothing was changed. Raise the quota, or delete keys and"
+                                + " run `etcdctl compact`"));
+    }
+
+    /** {@link KeyspaceRef#check} has refused every command with a ttl. */
+    @Override
+    public long put(byte[] name, byte[] value, String contentType, long expiresAtMs) throws IOException {
+        KeyVersion.Builder attributes = KeyVersion.newBuilder()
+                .setContentType(contentType.equals(ContentTypes.DEFAULT) ? "" : contentType)
+                .setValueBytes(value.length);
+        table.revisionOfKv()
+                .put(UnsafeByteOperations.unsafeWrap(name), UnsafeByteOperations.unsafeWrap(value), attributes);
+        return revision();
+    }
+
+    @Override
+    public void delete(byte[] name) throws IOException {
+        table.revisionOfKv().delete(UnsafeByteOperations.unsafeWrap(name));
+    }
+
+    @Override
+    public long revision() {
+        return table.revisionOfKv().current();
+    }
+
+    @Override
+    public void endCommand() throws IOException {
+        table.endCommandOfKv(timeMs);
+    }
+
+    @Override
+    public Applied apply(KeyspaceCommand command) throws IOException {
+        return keyspaces.apply(command, timeMs);
+    }
+}

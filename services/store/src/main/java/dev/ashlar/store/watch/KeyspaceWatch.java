@@ -1,0 +1,286 @@
+package dev.ashlar.store.watch;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.buffer.Buffer;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.feed.Page;
+import dev.ashlar.etcd.proto.Event;
+import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.state.Changes;
+import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.store.kv.HistoryEvent;
+import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.store.replica.Replicas;
+
+/**
+ * One watch of the HTTP API on a keyspace that is not the key table. It reads the same pages of changes as etcd's watches, within
+ * the same limits.
+ *
+ * <ol>
+ *   <li>Its position, and so its cursor, is a revision and the number of a change in it: the next change to send.
+ *   <li>It reads the next page when the client has received the last one, so a slow client holds one page.
+ *   <li>Keys that {@code /v1/kv} cannot name are left out.
+ * </ol>
+ *
+ * <p>Belongs to the event loop of its connection.
+ */
+final class KeyspaceWatch {
+    /** Interval of the checks, and of the retries of a page that could not be read. */
+    private static final long TICK_MS = 1_000;
+
+    private static final int TICKS_PER_HEARTBEAT = 10;
+
+    private final Backend backend;
+    private final Runnable check;
+    private final String history;
+    private final Filter filter;
+    private final ByteString wanted;
+    private final Sink sink;
+    private final Consumer<ApiException> refused;
+    private final Context loop;
+    private final AtomicBoolean isSignalled = new AtomicBoolean();
+    private Runnable stopListening = () -> {};
+    private long timer = -1;
+    private long ticks;
+    private long revision;
+    private int change;
+
+    /** Whether a page is being read, or the client has not received the last one. */
+    private boolean isBusy;
+
+    private boolean isOpen;
+    private boolean isClosed;
+
+    /**
+     * @param check throws an {@link ApiException} when the keyspace does not permit the watch
+     * @param history tells the cursors of this keyspace from all others
+     */
+    KeyspaceWatch(
+            Backend backend,
+            Runnable check,
+            String history,
+            Filter filter,
+            Sink sink,
+            Consumer<ApiException> refused,
+            Context loop) {
+        this.backend = backend;
+        this.check = check;
+        this.history = history;
+        this.filter = filter;
+        this.wanted = ByteString.copyFromUtf8(filter.text());
+        this.sink = sink;
+        this.refused = refused;
+        this.loop = loop;
+    }
+
+    /** Throws an {@link ApiException} when the cursor is not valid, or the keyspace has too many watches. */
+    void start(Optional<String> cursor) {
+        cursor.map(text -> WatchCursor.decode(text, history, 2)).ifPresent(position -> {
+            revision = Math.max(1, position[0]);
+            change = (int) Math.min(position[1], Integer.MAX_VALUE);
+        });
+        try {
+            backend.load().watch();
+        } catch (EtcdException tooMany) {
+            throw new ApiException(
+                    ErrorCode.TOO_MANY_REQUESTS, "the keyspace has too many watches at this store", 5_000);
+        }
+        loop.runOnContext(now -> backend.readyToWatch().onComplete(this::begin, this::fail));
+    }
+
+    private void begin(long newest) {
+        if (isClosed || !isPermitted()) {
+            return;
+        }
+        if (revision > newest + 1) {
+            compacted("the cursor is newer than the data of this keyspace");
+            return;
+        }
+        revision = revision == 0 ? newest + 1 : revision;
+        stopListening = backend.listen(this::signal);
+        timer = loop.owner().setPeriodic(TICK_MS, tick -> tick());
+        if (revision > newest) {
+            open();
+        }
+        proceed();
+    }
+
+    /** A watch that is behind opens with its first page, so that a compacted cursor gets an error status. */
+    private void open() {
+        if (!isOpen) {
+            isOpen = true;
+            sink.open(cursor());
+        }
+    }
+
+    /** Any thread. */
+    private void signal() {
+        if (isSignalled.compareAndSet(false, true)) {
+            loop.runOnContext(now -> {
+                isSignalled.set(false);
+                proceed();
+            });
+        }
+    }
+
+    private void tick() {
+        backend.problem().ifPresent(problem -> fail(problem.exception()));
+        if (isClosed || !isPermitted()) {
+            return;
+        }
+        if (++ticks % TICKS_PER_HEARTBEAT == 0 && isOpen) {
+            heartbeat();
+        }
+        proceed();
+    }
+
+    private void heartbeat() {
+        StringBuilder out = new StringBuilder();
+        filter.encoding().progress(out, cursor());
+        if (!out.isEmpty()) {
+            sink.write(Buffer.buffer(out.toString()), () -> {});
+        }
+    }
+
+    private void proceed() {
+        if (!isClosed && !isBusy && revision <= backend.revision()) {
+            isBusy = true;
+            backend.changes().read(loop, revision, change, false, this::take);
+        }
+    }
+
+    private void take(AsyncResult<Page> read) {
+        isBusy = false;
+        if (read.failed()) {
+            if (errorOf(read.cause()) != EtcdError.NO_LEADER && errorOf(read.cause()) != EtcdError.TOO_MANY_REQUESTS) {
+                fail(read.cause());
+            }
+        } else if (!isClosed && isPermitted()) {
+            Changes changes = read.result().changes();
+            if (revision < changes.compacted()) {
+                compacted("the keyspace no longer has the events after this cursor");
+            } else if (changes.to() >= revision || changes.isPartial()) {
+                open();
+                send(read.result());
+            }
+        }
+    }
+
+    private void send(Page page) {
+        Changes changes = page.changes();
+        List<Event> events = changes.events();
+        BitSet selected = new BitSet();
+        for (int i = 0; i < events.size(); i++) {
+            selected.set(i, wants(events.get(i).getKv().getKey()));
+        }
+        if (!selected.isEmpty() && page.batch(selected, false, true).isEmpty()) {
+            signal(); // Other watches have used up the memory of this page.
+            return;
+        }
+        StringBuilder out = new StringBuilder();
+        for (int i = 0; i < events.size(); i++) {
+            long own = events.get(i).getKv().getModRevision();
+            boolean endsRevision =
+                    i + 1 < events.size() ? events.get(i + 1).getKv().getModRevision() != own : !changes.isPartial();
+            change = endsRevision ? 0 : change + 1;
+            revision = endsRevision ? own + 1 : own;
+            if (selected.get(i)) {
+                filter.encoding().event(out, Replicas.KEYSPACES, event(events.get(i)), cursor());
+            }
+        }
+        revision = changes.to() + 1;
+        change = changes.nextChange();
+        if (out.isEmpty()) {
+            signal();
+            return;
+        }
+        isBusy = true;
+        sink.write(Buffer.buffer(out.toString()), () -> {
+            isBusy = false;
+            signal();
+        });
+    }
+
+    private boolean wants(ByteString key) {
+        return (filter.exact() ? key.equals(wanted) : key.startsWith(wanted))
+                && key.size() <= Limits.KEY_BYTES_MAX
+                && key.isValidUtf8();
+    }
+
+    private static HistoryEvent event(Event event) {
+        KeyValue kv = event.getKv();
+        String key = kv.getKey().toStringUtf8();
+        long revision = kv.getModRevision();
+        return event.getType() == Event.EventType.DELETE
+                ? new HistoryEvent(revision, HistoryEvent.Kind.DELETE, key, Optional.empty())
+                : new HistoryEvent(
+                        revision,
+                        HistoryEvent.Kind.PUT,
+                        key,
+                        Optional.of(
+                                new Item(key, kv.getValue().toByteArray(), "", revision, kv.getCreateRevision(), 0)));
+    }
+
+    private String cursor() {
+        return WatchCursor.encode(history, new long[] {revision, change});
+    }
+
+    private boolean isPermitted() {
+        try {
+            check.run();
+            return true;
+        } catch (ApiException why) {
+            finish(() -> refused.accept(why));
+            return false;
+        }
+    }
+
+    private static EtcdError errorOf(Throwable cause) {
+        return cause instanceof EtcdException known ? known.error() : EtcdError.UNREADABLE;
+    }
+
+    private void fail(Throwable cause) {
+        finish(() -> {
+            switch (errorOf(cause)) {
+                case NO_KEYSPACE -> refused.accept(KeyspaceRef.deleted());
+                // What the leader tells a store without a replica when logins are on.
+                case NO_REPLICA -> refused.accept(KeyspaceRef.loginRequired());
+                default -> sink.end("this store receives no changes of the keyspace; watch through another store");
+            }
+        });
+    }
+
+    private void compacted(String why) {
+        finish(() -> sink.compacted(why + ". List the keys, and start a new watch"));
+    }
+
+    private void finish(Runnable last) {
+        if (!isClosed) {
+            close();
+            last.run();
+        }
+    }
+
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
+            backend.load().unwatch(1);
+            stopListening.run();
+            loop.owner().cancelTimer(timer);
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package dev.ashlar.acceptance.etcd;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.acceptance.backup.AshlarCli;
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.etcd.KeyspaceHttp.Event;
+import dev.ashlar.acceptance.etcd.KeyspaceHttp.Watch;
+
+import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests of the HTTP API in named keyspaces, for a shared cluster with one shard and etcd's port. Each has its own keyspace. */
+abstract class KeyspaceOverHttp {
+    private static final String ALL = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";
+
+    abstract LocalCluster cluster();
+
+    private ServerProcess any() {
+        return cluster().stores().getFirst();
+    }
+
+    /** Creates a keyspace, and returns a client of it for each store. */
+    private List<KeyspaceHttp> create(String name, String limits) {
+        assertThat(new KeyspaceHttp(any(), name).send("PUT", limits, "")).startsWith("200");
+        return cluster().stores().stream()
+                .map(store -> new KeyspaceHttp(store, name))
+                .toList();
+    }
+
+    private static String puts(int count, String value) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{\"op\":\"put\",\"key\":\"many/%03d\",\"text\":\"%s\"}".formatted(i, value))
+                .collect(Collectors.joining(",", "[", "]"));
+    }
+
+    @Test
+    void everyStoreServesTheKeysThatEtcdsApiHas() {
+        HostClient etcd = new HostClient("served");
+        for (KeyspaceHttp http : create("served", "")) {
+            assertThat(http.send("PUT", "/kv/served/a", "1", "Content-Type", "text/plain"))
+                    .startsWith("201");
+            JsonNode stored = etcd.call(any(), "kv/range", ALL).at("/kvs/0");
+            assertThat(stored.path("value").asText()).isEqualTo(base64("1"));
+            assertThat(http.send("GET", "/kv", "")).contains("served/a", "text/plain");
+            assertThat(http.send("PUT", "/kv/served/a", "2", "If-Match", "\"1\""))
+                    .startsWith("412");
+            assertThat(http.send(
+                            "PUT",
+                            "/kv/served/a",
+                            "2",
+                            "If-Match",
+                            "\"" + stored.path("mod_revision").asLong() + "\""))
+                    .startsWith("200");
+            etcd.call(any(), "kv/put", "{\"key\":\"" + base64("served/b") + "\",\"value\":\"" + base64("3") + "\"}");
+            assertThat(http.send("GET", "/kv/served/b", "")).isEqualTo("200 3");
+            assertThat(http.send("POST", "/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"served/b\"}]}"))
+                    .contains(base64("3"));
+            assertThat(http.send(
+                            "POST",
+                            "/batch",
+                            "{\"op\":\"delete\",\"key\":\"served/b\"}\n",
+                            "Content-Type",
+                            "application/x-ndjson"))
+                    .contains("\"status\":204");
+            assertThat(new KeyspaceHttp(http.store(), "").send("GET", "/v1/kv?prefix=served/", ""))
+                    .contains("\"items\":[]");
+            assertThat(http.send(
+                            "DELETE",
+                            "/kv?prefix=served/",
+                            "",
+                            "Idempotency-Key",
+                            http.store().name()))
+                    .contains("\"deleted\":1");
+            assertThat(http.send("GET", "/kv/served/a", "")).startsWith("404");
+        }
+    }
+
+    @Test
+    void defaultIsTheKeyTable() {
+        KeyspaceHttp named = new KeyspaceHttp(any(), "default");
+
+        assertThat(named.send("PUT", "/kv/alias?ttl=1h", "1")).startsWith("201");
+
+        assertThat(new KeyspaceHttp(any(), "").send("GET", "/v1/kv/alias", "")).isEqualTo("200 1");
+        assertThat(named.send("GET", "/history?key=alias", "")).contains(base64("1"));
+    }
+
+    @Test
+    void aWatchResumesAtEveryStoreWithinARevisionLargerThanAPage() {
+        List<KeyspaceHttp> stores = create("watched", "");
+        List<Event> all;
+        try (Watch watch = stores.getLast().watch("?prefix=many/")) {
+            assertThat(watch.next(1).getFirst().text()).startsWith("open");
+            stores.getFirst().send("PUT", "/kv/other", "");
+            assertThat(stores.getFirst().send("POST", "/txn", "{\"then\":" + puts(128, "x".repeat(8_100)) + "}"))
+                    .startsWith("200");
+            stores.getFirst().send("DELETE", "/kv/many/000", "");
+            all = watch.next(129);
+        }
+        assertThat(all.getFirst().text())
+                .startsWith("put {\"key\":\"many/000\",\"revision\":3,\"shard\":0,\"created\":true");
+        assertThat(all.getLast().text()).isEqualTo("delete {\"key\":\"many/000\",\"revision\":4,\"shard\":0}");
+        assertThat(all).extracting(Event::text).doesNotHaveDuplicates();
+
+        for (KeyspaceHttp http : stores) {
+            for (int last : List.of(0, 126, 127)) {
+                try (Watch watch =
+                        http.watch("?prefix=many/&from=" + all.get(last).cursor())) {
+                    assertThat(watch.next(129 - last).subList(1, 129 - last)).isEqualTo(all.subList(last + 1, 129));
+                }
+            }
+        }
+        String from = "/watch?from=" + all.getFirst().cursor();
+        assertThat(new KeyspaceHttp(any(), "default").send("GET", from, "")).startsWith("410");
+        new HostClient("watched").call(any(), "kv/compaction", "{\"revision\":4}");
+        assertThat(stores)
+                .allSatisfy(http -> assertThat(http.send("GET", from, "")).startsWith("410"));
+    }
+
+    @Test
+    void aWaitingReadEndsWithAWriteOfEtcdsApi() {
+        List<KeyspaceHttp> stores = create("awaited", "");
+        List<CompletableFuture<String>> reads = stores.stream()
+                .map(http -> http.begin("GET", "/kv/a?wait=2m", ""))
+                .toList();
+        for (KeyspaceHttp http : stores) {
+            cluster()
+                    .await(
+                            "the read to wait",
+                            () -> cluster()
+                                            .metric(
+                                                    List.of(http.store()),
+                                                    "ashlar_keyspace_watches{keyspace=\"awaited\"}")
+                                    == 1);
+        }
+
+        new HostClient("awaited").call(any(), "kv/put", "{\"key\":\"YQ==\",\"value\":\"MQ==\"}");
+
+        assertThat(reads)
+                .allSatisfy(read ->
+                        assertThat(read).succeedsWithin(Duration.ofMinutes(1)).isEqualTo("200 1"));
+    }
+
+    @Test
+    void loginsOfEtcdsUsersShutTheHttpApiOut() {
+        List<KeyspaceHttp> stores = create("guarded", "");
+        HostClient etcd = new HostClient("guarded");
+        KeyspaceHttp leader = new KeyspaceHttp(cluster().leaderOf("any"), "guarded");
+        leader.send("PUT", "/kv/a", "secret");
+        etcd.call(any(), "auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+        etcd.call(any(), "auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+
+        try (Watch watch = leader.watch("")) {
+            etcd.call(any(), "auth/enable", "{}");
+            assertThat(watch.next(2).getLast().text()).startsWith("refused {\"code\":\"forbidden\"");
+        }
+
+        for (KeyspaceHttp http : stores) {
+            assertThat(List.of(
+                            http.send("GET", "/kv/a", ""),
+                            http.send("GET", "/kv/a?wait=1m", ""),
+                            http.send("GET", "/kv", ""),
+                            http.send("GET", "/watch", ""),
+                            http.send("PUT", "/kv/a", ""),
+                            http.send("DELETE", "/kv?all=true", ""),
+                            http.send("POST", "/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"a\"}]}")))
+                    .allMatch(response -> response.startsWith("403") && response.contains("login"));
+        }
+    }
+
+    @Test
+    void theRateCountsRequestsAndEachWriteOfABatch() {
+        KeyspaceHttp http = create("limited", "?requests_per_s=1").getFirst();
+
+        cluster().await("the rate to refuse a request", () -> http.send("GET", "/kv", "")
+                .startsWith("429"));
+        cluster().await("the rate to refuse writes of a batch", () -> http.send(
+                        "POST", "/batch", "{\"items\":" + puts(100, "") + "}")
+                .contains("\"status\":429,\"key\":\"many/099\""));
+    }
+
+    @Test
+    void aFullKeyspaceRefusesPutsAndADeletedOneEndsItsWatches() {
+        KeyspaceHttp http = create("ending", "?quota_bytes=100").getLast();
+        assertThat(http.send("PUT", "/kv/a", "x".repeat(101))).startsWith("507");
+
+        try (Watch watch = http.watch("")) {
+            assertThat(http.send("DELETE", "", "")).startsWith("204");
+            assertThat(watch.next(2).getLast().text()).startsWith("refused").contains("deleted");
+        }
+
+        assertThat(http.send("GET", "/kv/a", "")).startsWith("409");
+    }
+
+    @Test
+    void theCommandLineCopiesKeysIntoAKeyspace(@TempDir Path directory) throws IOException {
+        create("imported", "");
+        String line = "{\"op\":\"put\",\"key\":\"imported/a\",\"text\":\"1\",\"content_type\":\"text/plain\"}";
+        Path file = Files.writeString(directory.resolve("keys.jsonl"), line + "\n");
+
+        assertThat(AshlarCli.run(cluster(), "-k", "imported", "import", file).exit())
+                .isZero();
+
+        assertThat(AshlarCli.run(cluster(), "export", "-k", "imported").output())
+                .startsWith(line);
+        assertThat(new KeyspaceHttp(any(), "").send("GET", "/v1/kv/imported/a", ""))
+                .startsWith("404");
+        Path snapshot = Files.write(
+                directory.resolve("snapshot"),
+                new HostClient("imported").snapshot(cluster().leaderOf("any")));
+        assertThat(AshlarCli.run(cluster(), "-k", "imported", "export", "--from", snapshot)
+                        .output())
+                .contains(line);
+    }
+}
