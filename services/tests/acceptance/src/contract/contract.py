@@ -217,12 +217,15 @@ def main():
               f" and coordinator-{coordinator}, which does not lead", flush=True)
         orders = cluster.coordinators[coordinator]
         runs = [
-            hold("store", "store.yaml", cluster.stores[store], cluster, options),
+            hold("store", "store.yaml", cluster.stores[store], cluster, options, ["--exclude-path", "/v1/restore"]),
             hold("coordinator", "coordinator.yaml", orders, cluster, options, ["--exclude-tag", "orders"]),
             hold("orders for nobody", "coordinator.yaml", orders, cluster, options, ["--include-tag", "orders"],
                  "no-such-store"),
             hold("orders", "coordinator.yaml", orders, cluster, options, ["--include-tag", "orders"], f"store-{store}"),
+            # Last, since closed keys refuse all other calls.
+            hold("closing", "store.yaml", cluster.stores[store], cluster, options, ["--include-path", "/v1/restore"]),
         ]
+        cluster.ask(f"{cluster.stores[store]}/v1/restore", "DELETE")
         cluster.ask(f"{orders}/v1/stores/store-{store}/undrain", "POST")
         cluster.await_whole("after the orders")
         good = all(run[0] for run in runs)
