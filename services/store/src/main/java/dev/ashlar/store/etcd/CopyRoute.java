@@ -1,10 +1,12 @@
 package dev.ashlar.store.etcd;
 
+import java.io.IOException;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -20,6 +22,7 @@ import dev.ashlar.etcd.proto.CopyStatus;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.RouteSupport;
@@ -70,7 +73,7 @@ class CopyRoute {
         bodies.read(
                 request,
                 BODY_BYTES_MAX,
-                body -> calls.guarded(request, () -> execute(keyspace, parse(body), actor)
+                body -> calls.guarded(request, () -> execute(keyspace, parse(request, body), actor)
                         .onSuccess(status -> request.response()
                                 .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
                                 .end(Buffer.buffer(status)))
@@ -78,10 +81,14 @@ class CopyRoute {
                 refused -> calls.fail(request, refused));
     }
 
-    private static CopyStep parse(byte[] body) {
+    private static CopyStep parse(HttpServerRequest request, byte[] body) {
         try {
+            ParsedBodies.reserve(
+                    request,
+                    new FieldCount(Integer.MAX_VALUE)
+                            .add(CodedInputStream.newInstance(body), ParsedBodies.type("CopyStep")));
             return CopyStep.parseFrom(body);
-        } catch (InvalidProtocolBufferException wrong) {
+        } catch (IOException wrong) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT, "the body is no step of a migration. Nothing was changed");
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd;
 
+import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Set;
@@ -7,8 +8,8 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
@@ -21,6 +22,7 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
+import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.RouteSupport;
 
@@ -69,7 +71,7 @@ class RestoreRoute {
                 request,
                 EtcdRoute.BYTES_MAX,
                 body -> calls.guarded(request, () -> {
-                    Restoration part = rows(body, backup).toBuilder()
+                    Restoration part = rows(request, body, backup).toBuilder()
                             .setOnlyCheck(onlyCheck)
                             .setEndsLeases(endsLeases)
                             .build();
@@ -97,16 +99,28 @@ class RestoreRoute {
                 : applied;
     }
 
-    private static Restoration rows(byte[] body, String backup) {
+    private static Restoration rows(HttpServerRequest request, byte[] body, String backup) {
         Restoration.Builder part = Restoration.newBuilder().setBackup(backup);
         try {
+            FieldCount count = new FieldCount(Integer.MAX_VALUE);
+            Descriptor type = ParsedBodies.type("SavedRow");
             for (ByteBuffer left = ByteBuffer.wrap(body); left.hasRemaining(); ) {
-                int length = left.getInt();
-                part.addRows(SavedRow.parseFrom(ByteString.copyFrom(left, length)));
+                count.add(nextRow(left), type);
+            }
+            ParsedBodies.reserve(request, count);
+            for (ByteBuffer left = ByteBuffer.wrap(body); left.hasRemaining(); ) {
+                part.addRows(SavedRow.parseFrom(nextRow(left)));
             }
             return part.build();
-        } catch (BufferUnderflowException | IndexOutOfBoundsException | InvalidProtocolBufferException wrong) {
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IOException wrong) {
             throw new ApiException(ErrorCode.INVALID_ARGUMENT, "the body has no rows of a backup. Nothing was changed");
         }
+    }
+
+    private static CodedInputStream nextRow(ByteBuffer left) {
+        int length = left.getInt();
+        ByteBuffer row = left.slice(left.position(), length);
+        left.position(left.position() + length);
+        return CodedInputStream.newInstance(row);
     }
 }

@@ -11,9 +11,13 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 
+import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.feed.Page;
 import dev.ashlar.etcd.proto.Event;
@@ -44,7 +48,18 @@ final class KeyspaceWatch {
 
     private static final int TICKS_PER_HEARTBEAT = 10;
 
+    /** What a watch keeps beside its key. */
+    private static final int WATCH_BYTES = 1 << 10;
+
+    /** An event exists as a value, as text with that value in base64, and in the buffer of the connection. */
+    private static final int EVENT_COPIES = 4;
+
     private final Backend backend;
+    private final Reservation session;
+
+    /** Memory for the text of one page, until the connection counts it. */
+    private final Reservation text;
+
     private final Runnable check;
     private final String history;
     private final Filter filter;
@@ -78,6 +93,8 @@ final class KeyspaceWatch {
             Consumer<ApiException> refused,
             Context loop) {
         this.backend = backend;
+        this.session = backend.load().account().empty(Resource.SESSION_BYTES);
+        this.text = backend.load().account().empty(Resource.RESPONSE_BYTES);
         this.check = check;
         this.history = history;
         this.filter = filter;
@@ -93,9 +110,13 @@ final class KeyspaceWatch {
             revision = Math.max(1, position[0]);
             change = (int) Math.min(position[1], Integer.MAX_VALUE);
         });
+        if (!session.tryGrow(WATCH_BYTES + 2L * wanted.size())) {
+            throw MemoryWait.refusal();
+        }
         try {
             backend.load().watch();
         } catch (EtcdException tooMany) {
+            session.close();
             throw new ApiException(
                     ErrorCode.TOO_MANY_REQUESTS, "the keyspace has too many watches at this store", 5_000);
         }
@@ -159,7 +180,10 @@ final class KeyspaceWatch {
     private void proceed() {
         if (!isClosed && !isBusy && revision <= backend.revision()) {
             isBusy = true;
-            backend.changes().read(loop, revision, change, false, this::take);
+            backend.changes().read(loop, revision, change, false, read -> {
+                take(read);
+                text.resize(0);
+            });
         }
     }
 
@@ -191,6 +215,12 @@ final class KeyspaceWatch {
             signal(); // Other watches have used up the memory of this page.
             return;
         }
+        long bytes = selected.stream()
+                .mapToLong(i -> events.get(i).getSerializedSize())
+                .sum();
+        if (bytes > Budget.UNRESERVED_BYTES && !hasRoomOrWaits(EVENT_COPIES * bytes)) {
+            return;
+        }
         StringBuilder out = new StringBuilder();
         for (int i = 0; i < events.size(); i++) {
             long own = events.get(i).getKv().getModRevision();
@@ -213,6 +243,25 @@ final class KeyspaceWatch {
             isBusy = false;
             signal();
         });
+    }
+
+    /** Without room the page is dropped, and read again when there is room. */
+    private boolean hasRoomOrWaits(long bytes) {
+        if (bytes <= text.amount() || text.tryGrow(bytes - text.amount())) {
+            return true;
+        }
+        isBusy = true;
+        var unused = backend.load()
+                .account()
+                .reserve(Resource.RESPONSE_BYTES, bytes, Limits.MEMORY_WAIT_MS)
+                .whenComplete((room, late) -> loop.runOnContext(now -> {
+                    if (late == null) {
+                        text.absorb(room);
+                    }
+                    isBusy = false;
+                    proceed();
+                }));
+        return false;
     }
 
     private boolean wants(ByteString key) {
@@ -279,6 +328,8 @@ final class KeyspaceWatch {
         if (!isClosed) {
             isClosed = true;
             backend.load().unwatch(1);
+            session.close();
+            text.close();
             stopListening.run();
             loop.owner().cancelTimer(timer);
         }

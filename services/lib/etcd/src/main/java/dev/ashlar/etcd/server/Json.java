@@ -41,7 +41,7 @@ final class Json {
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(BoundedParser.DEPTH_MAX)
+                    .maxNestingDepth(FieldCount.DEPTH_MAX)
                     .build())
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .build();

@@ -44,11 +44,12 @@ final class Cleaner {
     ByteString step(ByteString from, long compacted) throws IOException {
         byte[] low = from.isEmpty() ? rows.from(RowKeys.OLDER, ByteString.EMPTY) : RowKeys.after(from.toByteArray());
         List<Old> found = new ArrayList<>();
+        StepLimit limit = new StepLimit(ROWS_MAX);
         table.scan(low, rows.end(RowKeys.OLDER), (row, value) -> {
             found.add(new Old(row, RowKeys.keyOfOlder(row), Versions.version(value)));
-            return found.size() < ROWS_MAX;
+            return limit.add(row.length);
         });
-        boolean last = found.size() < ROWS_MAX;
+        boolean last = !limit.isReached();
         // What follows the last row of a full step is unknown, so the next step begins with that row.
         int known = last ? found.size() : found.size() - 1;
         for (int i = 0; i < known; i++) {

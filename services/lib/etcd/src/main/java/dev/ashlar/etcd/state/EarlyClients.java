@@ -36,7 +36,7 @@ final class EarlyClients {
         keyspace.versions.newestIn(new KeyRange(ZERO, ZERO), early::add);
         boolean fits = (early.keys.isEmpty() || early.accepts(early.keys.getLast()))
                 && keyspace.leaseCount(LEASES_MAX + 1) <= LEASES_MAX
-                && early.older(OLDER_VERSIONS_MAX + 1).size() <= OLDER_VERSIONS_MAX;
+                && early.hasShortHistory();
         return fits ? Optional.of(early) : Optional.empty();
     }
 
@@ -100,7 +100,7 @@ final class EarlyClients {
 
     /** A change whose value the history of {@code /v1/kv} may refer to stays, and no longer counts for the quota. */
     private void forgetHistory(Sequencer sequencer) throws IOException {
-        for (Older old : older(Integer.MAX_VALUE)) {
+        for (Older old : older(new StepLimit(Integer.MAX_VALUE, Long.MAX_VALUE))) {
             KeyVersion version = old.version();
             keyspace.command.delete(old.row());
             if (version.getDeleted()
@@ -111,12 +111,18 @@ final class EarlyClients {
         }
     }
 
-    private List<Older> older(int max) throws IOException {
+    private boolean hasShortHistory() throws IOException {
+        StepLimit limit = new StepLimit(OLDER_VERSIONS_MAX + 1);
+        var unused = older(limit);
+        return !limit.isReached();
+    }
+
+    private List<Older> older(StepLimit limit) throws IOException {
         List<Older> older = new ArrayList<>();
         RowKeys rows = keyspace.rows;
         keyspace.command.scan(rows.from(RowKeys.OLDER, ByteString.EMPTY), rows.end(RowKeys.OLDER), (row, value) -> {
             older.add(new Older(row, Versions.version(value)));
-            return older.size() < max;
+            return limit.add(row.length);
         });
         return older;
     }

@@ -240,11 +240,10 @@ final class EtcdCopy {
     /** Returns whether there were any. */
     private boolean discardKeys() throws IOException {
         List<ByteString> keys = new ArrayList<>();
-        long[] bytes = new long[1];
+        StepLimit limit = new StepLimit(DISCARDED_ROWS_MAX, DISCARDED_KEY_BYTES_MAX);
         keyspace.versions.newestIn(new KeyRange(progress().getLastKey().concat(ZERO), ZERO), found -> {
             keys.add(found.key());
-            bytes[0] += found.key().size();
-            return keys.size() < DISCARDED_ROWS_MAX && bytes[0] < DISCARDED_KEY_BYTES_MAX;
+            return limit.add(found.key().size());
         });
         if (keys.isEmpty()) {
             return false;
@@ -266,6 +265,7 @@ final class EtcdCopy {
         ByteString last = keyspace.counters.getCleanedTo();
         List<byte[]> versions = new ArrayList<>();
         List<byte[]> changes = new ArrayList<>();
+        StepLimit limit = new StepLimit(DISCARDED_ROWS_MAX);
         keyspace.command.scan(
                 last.isEmpty() ? rows.from(RowKeys.OLDER, ByteString.EMPTY) : RowKeys.after(last.toByteArray()),
                 rows.end(RowKeys.OLDER),
@@ -273,7 +273,7 @@ final class EtcdCopy {
                     KeyVersion version = Versions.version(value);
                     versions.add(row);
                     changes.add(rows.change(version.getModRevision(), version.getChange()));
-                    return versions.size() < DISCARDED_ROWS_MAX;
+                    return limit.add(row.length);
                 });
         if (versions.isEmpty()) {
             return false;

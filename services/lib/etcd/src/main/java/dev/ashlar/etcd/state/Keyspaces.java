@@ -45,11 +45,13 @@ public final class Keyspaces {
 
     private final Table.Changing table;
     private final WritableKeyspace.Format format;
+    private final long sweptKeyBytesMax;
     private final ReadBudget budget = ReadBudget.ofCommands();
     private final Map<Integer, WritableKeyspace> open = new HashMap<>();
     private KeyspaceList list;
 
-    private Keyspaces(Table.Changing table, WritableKeyspace.Format format) throws IOException {
+    private Keyspaces(Table.Changing table, WritableKeyspace.Format format, long sweptKeyBytesMax) throws IOException {
+        this.sweptKeyBytesMax = sweptKeyBytesMax;
         this.table = table;
         this.format = format;
         this.list = list(table);
@@ -62,12 +64,12 @@ public final class Keyspaces {
 
     /** Opens all keyspaces. */
     public static Keyspaces load(Table.Changing table) throws IOException {
-        return new Keyspaces(table, MvccKeyspace::new);
+        return new Keyspaces(table, MvccKeyspace::new, StepLimit.KEY_BYTES_MAX);
     }
 
     /** Opens all keyspaces for the commands of an older data format. */
     public static Keyspaces load(Table.Changing table, WritableKeyspace.Format format) throws IOException {
-        return new Keyspaces(table, format);
+        return new Keyspaces(table, format, Long.MAX_VALUE);
     }
 
     /** The keyspace {@link #DEFAULT} or {@link #UNLISTED}, of keyspaces that were opened for data format 4. */
@@ -215,13 +217,14 @@ public final class Keyspaces {
         }
         ByteString sweptTo = KeyspaceCounters.parseFrom(counters.get()).getCleanedTo();
         List<byte[]> found = new ArrayList<>();
+        StepLimit limit = new StepLimit(ROWS_MAX, sweptKeyBytesMax);
         table.scan(
                 sweptTo.isEmpty() ? rows.first() : RowKeys.after(sweptTo.toByteArray()), rows.last(), (row, value) -> {
                     found.add(row);
-                    return found.size() < ROWS_MAX;
+                    return limit.add(row.length);
                 });
         found.forEach(table::delete);
-        if (found.size() == ROWS_MAX) {
+        if (limit.isReached()) {
             ByteString last = ByteString.copyFrom(found.getLast());
             table.put(
                     rows.counters(),

@@ -56,13 +56,11 @@ final class SavedRows {
     /** The keys after {@code last}, about a mebibyte of them; empty at the end. */
     List<SavedRow> keysAfter(ByteString last) throws IOException {
         List<Versions.Found> found = new ArrayList<>();
+        StepLimit limit = new StepLimit(PART_KEYS, PART_BYTES);
         versions.newestIn(new KeyRange(last.concat(ZERO), ZERO), one -> {
             boolean isRevoked = counters.hasRevocation()
                     && one.version().getLease() == counters.getRevocation().getLease();
-            if (!isRevoked) {
-                found.add(one);
-            }
-            return found.size() < PART_KEYS;
+            return isRevoked || (found.add(one) && limit.add(one.key().size()));
         });
         List<SavedRow> part = new ArrayList<>();
         long bytes = 0;

@@ -1,8 +1,11 @@
 package dev.ashlar.store.forward.command;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import jakarta.inject.Inject;
@@ -25,12 +28,14 @@ import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KeyReader;
 import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.kv.KvSubmission;
+import dev.ashlar.store.kv.TxnOp;
 import dev.ashlar.store.kv.TxnResult;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -45,12 +50,12 @@ public class LocalCommands {
     private final Replicas replicas;
     private final RequestDeadlines deadlines;
     private final LeaderLookups lookups;
-    private final Account account;
+    private final Budget budget;
 
     @Inject
     LocalCommands(
             Vertx vertx, Replicas replicas, RequestDeadlines deadlines, LeaderLookups lookups, StoreMemory memory) {
-        this.account = memory.budget().defaultAccount();
+        this.budget = memory.budget();
         this.vertx = vertx;
         this.replicas = replicas;
         this.deadlines = deadlines;
@@ -67,7 +72,7 @@ public class LocalCommands {
         if (replica == null || !replica.leads()) {
             return Optional.empty();
         }
-        Collector collector = new Collector(vertx.getOrCreateContext(), calls.size(), account);
+        Collector collector = new Collector(vertx.getOrCreateContext(), calls.size());
         deadlines.add(collector, System.nanoTime());
         for (int i = 0; i < calls.size(); i++) {
             KvCallback told = collector.callback(i);
@@ -95,7 +100,7 @@ public class LocalCommands {
         } else if (call.command() instanceof KvCommand.FindLocks question) {
             lookups.find(replica, question, told);
         } else {
-            replica.group()
+            withMemory(expectedMemory(replica, call), call.keyspace(), collector, told, () -> replica.group()
                     .submit(KvSubmission.of(
                             call.command(),
                             replicas.format(),
@@ -103,33 +108,74 @@ public class LocalCommands {
                             call.idempotencyKey(),
                             call.fence(),
                             call.keyspace(),
-                            told));
+                            told)));
         }
     }
 
-    /**
-     * Runs a transaction that only reads. A result without room is dropped at once. A lone transaction then waits for room and
-     * reads again; one in a batch is refused, since the others would wait for it.
-     */
+    /** A command cannot wait once it is in the log, so its result is estimated from the present values of the keys it reads. */
+    private static long expectedMemory(Replica replica, CommandCall call) {
+        if (!(call.command() instanceof KvCommand.Txn txn)) {
+            return 0;
+        }
+        boolean isKept = call.idempotencyKey().isPresent() && !txn.readsOnly();
+        int bytesMax = isKept ? Limits.TXN_KEPT_READ_BYTES_MAX : Limits.TXN_READ_BYTES_MAX;
+        try {
+            KeyReader keys = replica.kv().keys(call.keyspace());
+            return memoryOf(
+                    Math.max(readBytes(keys, txn.then(), bytesMax), readBytes(keys, txn.otherwise(), bytesMax)));
+        } catch (IOException | ApiException unreadable) {
+            return 0; // The log decides what happens to the transaction.
+        }
+    }
+
+    private static long readBytes(KeyReader keys, List<TxnOp> steps, int bytesMax) throws IOException {
+        Map<String, Integer> written = new HashMap<>();
+        long bytes = 0;
+        for (TxnOp step : steps) {
+            if (step instanceof TxnOp.Put(KvCommand.Put put)) {
+                written.put(put.key(), put.value().length);
+            } else if (step instanceof TxnOp.Get(String key) && bytes < bytesMax) {
+                bytes += written.containsKey(key)
+                        ? written.get(key)
+                        : keys.get(key).map(item -> item.value().length).orElse(0);
+            }
+        }
+        return Math.min(bytes, bytesMax);
+    }
+
+    /** Goes on with memory for a result. A lone command waits for room; one in a batch is refused, since the others would wait. */
+    private void withMemory(long bytes, KeyspaceRef keyspace, Collector collector, KvCallback told, Runnable next) {
+        if (bytes == 0 || collector.tryHold(account(keyspace), bytes)) {
+            next.run();
+        } else if (collector.told.length > 1) {
+            told.failed(Command.Failure.OVERLOADED);
+        } else {
+            var unused = account(keyspace)
+                    .reserve(Resource.RESPONSE_BYTES, bytes, Limits.MEMORY_WAIT_MS)
+                    .whenComplete((room, late) -> {
+                        if (late == null && collector.hold(room)) {
+                            next.run();
+                        } else {
+                            told.failed(Command.Failure.OVERLOADED);
+                        }
+                    });
+        }
+    }
+
+    private Account account(KeyspaceRef keyspace) {
+        return keyspace.isKeyTable() ? budget.defaultAccount() : budget.account(keyspace.number());
+    }
+
+    /** Runs a transaction that only reads. A result without room is dropped at once, and read again when there is room. */
     private void read(Replica replica, KeyspaceRef keyspace, KvCommand.Txn txn, KvCallback told, Collector collector) {
         lookups.read(replica, keyspace, txn, new KvCallback() {
             @Override
             public void applied(KvResult result) {
                 long bytes = memoryOf(result);
-                if (bytes == 0 || collector.memory.tryGrow(bytes)) {
+                if (bytes == 0 || collector.tryHold(account(keyspace), bytes)) {
                     told.applied(result);
-                } else if (collector.told.length > 1) {
-                    told.failed(Command.Failure.OVERLOADED);
                 } else {
-                    var unused = account.reserve(Resource.RESPONSE_BYTES, bytes, Limits.MEMORY_WAIT_MS)
-                            .whenComplete((room, late) -> {
-                                if (late == null) {
-                                    collector.memory.absorb(room);
-                                    lookups.read(replica, keyspace, txn, told);
-                                } else {
-                                    told.failed(Command.Failure.OVERLOADED);
-                                }
-                            });
+                    withMemory(bytes, keyspace, collector, told, () -> lookups.read(replica, keyspace, txn, told));
                 }
             }
 
@@ -150,7 +196,11 @@ public class LocalCommands {
                 }
             }
         }
-        return bytes <= Budget.UNRESERVED_BYTES ? 0 : RESULT_COPIES * bytes;
+        return memoryOf(bytes);
+    }
+
+    private static long memoryOf(long valueBytes) {
+        return valueBytes <= Budget.UNRESERVED_BYTES ? 0 : RESULT_COPIES * valueBytes;
     }
 
     /** Collects results from the engine thread, and hands all of them to the event loop at once. */
@@ -158,16 +208,34 @@ public class LocalCommands {
         private final Context context;
         private final GroupResult[] told;
         private final AtomicInteger missing;
-        /** The memory of the results of reads. A log entry has a limit for the results of its commands. */
-        private final Reservation memory;
+        /** The memory of the results until they are passed on. Guarded by {@link #told}, like {@link #isReleased}. */
+        private final List<Reservation> memory = new ArrayList<>(0);
+
+        private boolean isReleased;
 
         private final Promise<List<GroupResult>> all = Promise.promise();
 
-        Collector(Context context, int count, Account account) {
-            this.memory = account.empty(Resource.RESPONSE_BYTES);
+        Collector(Context context, int count) {
             this.context = context;
             this.told = new GroupResult[count];
             this.missing = new AtomicInteger(count);
+        }
+
+        boolean tryHold(Account account, long bytes) {
+            return account.tryReserve(Resource.RESPONSE_BYTES, bytes)
+                    .map(this::hold)
+                    .orElse(false);
+        }
+
+        /** Returns false, and closes the reservation, when the results have been passed on. */
+        boolean hold(Reservation room) {
+            synchronized (told) {
+                if (!isReleased) {
+                    return memory.add(room);
+                }
+            }
+            room.close();
+            return false;
         }
 
         KvCallback callback(int index) {
@@ -210,9 +278,12 @@ public class LocalCommands {
                     results.add(one == null ? new GroupResult.Failure(Command.Failure.UNKNOWN) : one);
                 }
                 Arrays.fill(told, null);
+                isReleased = true;
             }
-            try (memory) {
+            try {
                 all.complete(results);
+            } finally {
+                memory.forEach(Reservation::close);
             }
         }
     }

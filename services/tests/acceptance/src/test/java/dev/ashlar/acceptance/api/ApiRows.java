@@ -143,6 +143,13 @@ final class ApiRows {
             step("DELETE", "/v1/keyspaces/team?no=1", "", "400 invalid_argument", "no"),
             step("POST", "/v1/keyspaces/default/rows", "", "400 invalid_argument", "backup"),
             step("POST", "/v1/keyspaces/default/rows?backup=b", "xxxxx", "400 invalid_argument", "no rows"),
+            step(
+                    "POST",
+                    "/v1/keyspaces/default/rows?backup=b",
+                    "\0\0\0\0".repeat(200_001),
+                    "413 value_too_large",
+                    "fields"),
+            step("POST", "/v1/keyspaces/default/copy", "\"\0".repeat(200_001), "413 value_too_large", "fields"),
             step("POST", "/v1/keyspaces/default/copy", "xxxxx", "400 invalid_argument", "no step"),
             step("DELETE", "/v1/keyspaces/none", "", "404 not_found", "no such keyspace"),
             step("DELETE", "/v1/keyspaces/none;x", "", "400 invalid_argument", ";"),

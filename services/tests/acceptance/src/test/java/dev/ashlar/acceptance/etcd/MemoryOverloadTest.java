@@ -186,6 +186,14 @@ class MemoryOverloadTest {
                 http("http-list", reads, "GET /v1/kv?prefix=big/&limit=10000", "", NONE),
                 http("http-export", reads, "GET /v1/kv?prefix=big/", "Accept: application/x-ndjson\r\n", NONE),
                 http("http-txn", reads, "POST /v1/txn", "", ("{\"then\":[" + httpGets + "]}").getBytes(UTF_8)),
+                http(
+                        "http-write-txn",
+                        reads,
+                        "POST /v1/txn",
+                        "",
+                        ("{\"then\":[" + httpGets + ",{\"op\":\"put\",\"key\":\"txn\",\"text\":\"v\"}]}")
+                                .getBytes(UTF_8)),
+                http("keyspace-watch", reads, "GET /v1/keyspaces/" + BIG + "/watch?prefix=", "", NONE),
                 http("http-batch", writes, "POST /v1/batch", "", ("{\"items\":[" + item + "]}").getBytes(UTF_8)),
                 http("http-watch", reads, "GET /v1/watch?prefix=", "", NONE));
     }
