@@ -40,6 +40,8 @@ class EtcdAfterFinalizeTest {
                         .startsWith("409")
                         .contains("ashlar finalize");
             }
+            assertThat(AshlarCli.run(etcd.cluster(), "migrate", "--abort").output())
+                    .contains("needs data format 4", "ashlar finalize");
 
             etcd.upgrade();
             etcd.finalized();
