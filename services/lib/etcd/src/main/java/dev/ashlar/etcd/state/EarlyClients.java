@@ -80,9 +80,7 @@ final class EarlyClients {
                 .clearCleanedTo()
                 .clearCleaningDebt()
                 .build();
-        for (long lease : keyspace.leases.all()) {
-            keyspace.leases.end(lease);
-        }
+        keyspace.leases.endAll();
         forgetHistory(sequencer);
 
         Revision puts = new Revision(keyspace, sequencer);

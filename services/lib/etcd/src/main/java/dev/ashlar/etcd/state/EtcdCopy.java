@@ -73,10 +73,14 @@ final class EtcdCopy {
         if (keyspace.isBeingCopied()) {
             return progress().getDiscarding() ? CopyStatus.State.DISCARDING : CopyStatus.State.COPYING;
         }
-        if (keyspace.counters.hasCopy() && progress().getSource() == source) {
-            return CopyStatus.State.CUT_OVER;
+        boolean isCopy = keyspace.counters.hasCopy() && progress().getSource() == source;
+        // The copy of an empty etcd is empty too. Otherwise clients have emptied the keyspace for another migration.
+        boolean isUnchanged =
+                isCopy && keyspace.revision() == progress().getPosition().getRevision();
+        if (!isUnchanged && emptyKeyspace().isPresent()) {
+            return CopyStatus.State.EMPTY;
         }
-        return emptyKeyspace().isPresent() ? CopyStatus.State.EMPTY : CopyStatus.State.IN_USE;
+        return isCopy ? CopyStatus.State.CUT_OVER : CopyStatus.State.IN_USE;
     }
 
     /** The history that clients have left, if they have left nothing else. */
@@ -134,6 +138,9 @@ final class EtcdCopy {
         if (step.getEndsRevision()) {
             next.getPositionBuilder().clearChanges();
         }
+        if (step.getClearsLeases()) {
+            keyspace.leases.endAll();
+        }
         for (SavedLease lease : step.getLeasesList()) {
             keyspace.leases.renew(lease.getId(), lease.getTtlS(), nowMs);
         }
@@ -190,7 +197,7 @@ final class EtcdCopy {
     // ---- The two ends
 
     private void cutOver(CopyStep step, long nowMs) throws IOException {
-        if (!isContinuedBy(step)) {
+        if (!isContinuedBy(step) || keyspace.leaseCount(Integer.MAX_VALUE) != step.getLeaseCount()) {
             return;
         }
         if (step.getPosition().getChanges() != 0) {
@@ -227,9 +234,7 @@ final class EtcdCopy {
         if (discardKeys() || discardOlderVersions()) {
             return;
         }
-        for (long lease : keyspace.leases.all()) {
-            keyspace.leases.end(lease);
-        }
+        keyspace.leases.endAll();
         long revision = keyspace.revision();
         keyspace.counters = opened().setRevision(revision)
                 .setCompacted(revision == Keyspace.FIRST_REVISION ? 0 : revision)

@@ -66,6 +66,13 @@ public final class LeaseTable {
         table.delete(rows.lease(lease));
     }
 
+    /** Ends all leases, and leaves their keys. */
+    void endAll() throws IOException {
+        for (long lease : all()) {
+            end(lease);
+        }
+    }
+
     /** Moves a key from one lease to another; 0 stands for none. */
     public void move(ByteString key, long from, long to) {
         if (from == to) {

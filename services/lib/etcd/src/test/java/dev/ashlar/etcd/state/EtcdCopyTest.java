@@ -76,7 +76,7 @@ class EtcdCopyTest {
             from = to;
         }
         step(write().addLeases(SavedLease.newBuilder().setId(LEASE).setTtlS(10)));
-        step(at(Kind.CUTOVER));
+        step(at(Kind.CUTOVER).setLeaseCount(1));
         assertThat(copy.revision()).isEqualTo(etcd.revision());
         churn(new Random(seed), etcd, 10);
         churn(new Random(seed), copy, 10);
@@ -121,7 +121,8 @@ class EtcdCopyTest {
         AuthRow auth = AuthRow.newBuilder()
                 .addRoles(RoleEntry.newBuilder().setName("app"))
                 .build();
-        assertThat(step(at(Kind.CUTOVER).setAuth(auth)).getState()).isEqualTo(State.CUT_OVER);
+        assertThat(step(at(Kind.CUTOVER).setLeaseCount(1).setAuth(auth)).getState())
+                .isEqualTo(State.CUT_OVER);
 
         assertThat(copy.nextExpiryMs(0)).isEqualTo(nowMs + 10_000);
         assertThat(copy.auth()).isEqualTo(auth).isEqualTo(copy.readAuth());
@@ -168,6 +169,38 @@ class EtcdCopyTest {
 
         assertThat(step(earlyCutover).getState()).isEqualTo(State.COPYING);
         assertThat(copied()).isEmpty();
+    }
+
+    @Test
+    void onlyTheLeasesOfTheLastAttemptAreStarted() throws IOException {
+        begin();
+        CopyStep.Builder stale =
+                write().addLeases(SavedLease.newBuilder().setId(1).setTtlS(10));
+        CopyStep.Builder current =
+                write().addLeases(SavedLease.newBuilder().setId(2).setTtlS(20));
+        step(current);
+        step(stale);
+        assertThat(step(at(Kind.CUTOVER).setLeaseCount(1)).getState()).isEqualTo(State.COPYING);
+
+        step(current.setClearsLeases(true));
+
+        assertThat(step(at(Kind.CUTOVER).setLeaseCount(1)).getState()).isEqualTo(State.CUT_OVER);
+        assertThat(copy.leases.all()).containsExactly(2L);
+    }
+
+    @Test
+    void aKeyspaceThatWasEmptiedAfterItsCutoverCanBeMigratedAgain() throws IOException {
+        begin();
+        assertThat(step(at(Kind.CUTOVER)).getState())
+                .as("empty, like its source")
+                .isEqualTo(State.CUT_OVER);
+        apply(copy, put("a", "1", 0));
+        assertThat(step(at(Kind.STATUS)).getState()).isEqualTo(State.CUT_OVER);
+        churn(new Random(1), 5);
+
+        apply(copy, KeyspaceCommand.newBuilder().setDeleteRange(deletion("a", "z")));
+
+        assertThat(begin()).isEqualTo(etcd.revision());
     }
 
     @Test

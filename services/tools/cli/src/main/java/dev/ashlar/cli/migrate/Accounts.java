@@ -21,6 +21,9 @@ import static dev.ashlar.common.protobuf.ProtoWriter.text;
 record Accounts(boolean isEnabled, Map<String, List<String>> users, Map<String, List<byte[]>> roles) {
     static final String ROOT = "root";
 
+    /** Limit for the {@link #encoded} users and roles of a keyspace. */
+    static final int BYTES_MAX = 1 << 20;
+
     /** Matches no password. A user with an empty hash could never be given one. */
     private static final String NO_PASSWORD_YET = "!";
 

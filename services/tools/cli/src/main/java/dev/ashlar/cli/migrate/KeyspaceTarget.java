@@ -91,6 +91,11 @@ final class KeyspaceTarget implements Target {
     }
 
     @Override
+    public void clearLeases(long source, Position at) throws InterruptedException {
+        stores.ask(step(Kind.WRITE, source, at, flag(11, true)));
+    }
+
+    @Override
     public Page keysAfter(byte[] last) throws InterruptedException {
         Answer response = stores.ask(step(Kind.READ, 0, NOWHERE, field(10, last)));
         try {
@@ -106,8 +111,8 @@ final class KeyspaceTarget implements Target {
     }
 
     @Override
-    public Status cutOver(long source, Position at, byte[] auth) throws InterruptedException {
-        return status(stores.ask(step(Kind.CUTOVER, source, at, field(9, auth))));
+    public Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException {
+        return status(stores.ask(step(Kind.CUTOVER, source, at, field(9, auth), number(12, leases))));
     }
 
     @Override

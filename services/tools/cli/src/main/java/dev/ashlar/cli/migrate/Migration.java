@@ -39,6 +39,9 @@ public final class Migration implements AutoCloseable {
     private static final long FOLLOW_MS = 100;
     private static final long LEASES_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
+    private static final String AGAIN =
+            "To migrate again, use a new keyspace, or delete all keys, leases, users and roles of this one.";
+
     /** What a dry run has found at the source. */
     public record Plan(long revision, long keys, long bytes, int leases, int users, int roles) {}
 
@@ -58,6 +61,8 @@ public final class Migration implements AutoCloseable {
     private final Map<String, String> hashes = new HashMap<>();
     /** The time to live of each lease. Each costs a call, so the pause asks only for new ones. */
     private Map<Long, Long> leases = Map.of();
+
+    private boolean mayBeOpen;
 
     Migration(Source source, Target target, Map<String, String> passwords, Terminal terminal, Duration quiet) {
         this.source = source;
@@ -97,7 +102,7 @@ public final class Migration implements AutoCloseable {
     public Plan dryRun() throws InterruptedException {
         Status status = checkedTarget(source.clusterId());
         if (status.state() == State.CUT_OVER) {
-            throw refused("the keyspace " + target.name() + " has been migrated from this etcd already.");
+            throw refused("the keyspace " + target.name() + " has been migrated from this etcd already. " + AGAIN);
         }
         Accounts accounts = checkedAccounts();
         noteUsers(accounts);
@@ -145,8 +150,12 @@ public final class Migration implements AutoCloseable {
                     : cutOver(id, copier).orElseThrow(() -> refused(stillWritten(copier)));
         } catch (CliException | AshlarException failed) {
             err.println(
-                    "the migration is not finished, and the keyspace " + target.name()
-                            + " refuses clients until it is. Repeat the command to continue, or add --abort to discard the copy");
+                    mayBeOpen
+                            ? "the keyspace " + target.name()
+                                    + " may have been opened. Keep the writers stopped, and repeat the command"
+                            : "the migration is not finished, and the keyspace " + target.name()
+                                    + " refuses clients until it is. Repeat the command to continue, or add --abort to"
+                                    + " discard the copy");
             throw failed;
         }
         return unmoved(result);
@@ -179,6 +188,10 @@ public final class Migration implements AutoCloseable {
             throw refused("etcd requires logins, and so will the keyspace, but no user with the role root would have a"
                     + " password there. Give root one with --passwords.");
         }
+        if (accounts.encoded(hashes).length > Accounts.BYTES_MAX) {
+            throw refused("the users and roles of etcd exceed 1 MiB, the limit of a keyspace. Delete some, or grant"
+                    + " ranges instead of single keys.");
+        }
         return accounts;
     }
 
@@ -209,7 +222,8 @@ public final class Migration implements AutoCloseable {
         long now = source.revision();
         if (now != result.revision()) {
             throw refused("etcd has moved to revision " + now + " since the cutover, and the keyspace lacks those"
-                    + " changes. A client still writes there, or leases have expired. " + toList(result.revision()));
+                    + " changes. A client still writes there, or leases have expired. " + toList(result.revision())
+                    + " " + AGAIN);
         }
         return result;
     }
@@ -296,15 +310,19 @@ public final class Migration implements AutoCloseable {
     private Optional<Result> cutOver(long id, Copier copier) throws InterruptedException {
         long start = System.nanoTime();
         copier.catchUp();
-        long caughtUp = System.nanoTime();
+        Target.Position at = new Target.Position(copier.revision(), 0);
+        Thread.sleep(quiet);
+        // Leases and users change without a revision, so they are read as late as possible.
         readLeases();
-        copier.copyLeases(leases);
         byte[] auth = checkedAccounts().encoded(hashes);
-        Thread.sleep(quiet.minusNanos(System.nanoTime() - caughtUp));
-        if (source.revision() != copier.revision()) {
+        target.clearLeases(id, at);
+        copier.copyLeases(leases);
+        if (source.revision() != at.revision()) {
             return Optional.empty();
         }
-        Status status = target.cutOver(id, new Target.Position(copier.revision(), 0), auth);
+        mayBeOpen = true;
+        Status status = target.cutOver(id, at, leases.size(), auth);
+        mayBeOpen = status.state() == State.CUT_OVER;
         if (status.state() != State.CUT_OVER || status.progress().position().revision() != copier.revision()) {
             throw PartWriter.overtaken(target);
         }

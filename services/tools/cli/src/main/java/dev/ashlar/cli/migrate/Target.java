@@ -60,15 +60,18 @@ interface Target {
     /** Writes a part, unless the copy is at another position. */
     Status write(long source, Position at, Part part) throws InterruptedException;
 
+    /** Deletes the leases that were written, unless the copy is at another position. */
+    void clearLeases(long source, Position at) throws InterruptedException;
+
     /** About a mebibyte of keys; none at the end. */
     Page keysAfter(byte[] last) throws InterruptedException;
 
     /**
-     * Opens the keyspace, unless the copy is at another position.
+     * Opens the keyspace, unless the copy is at another position or has another number of leases.
      *
      * @param auth see {@link Accounts#encoded}
      */
-    Status cutOver(long source, Position at, byte[] auth) throws InterruptedException;
+    Status cutOver(long source, Position at, int leases, byte[] auth) throws InterruptedException;
 
     /** Deletes the next rows of a copy. */
     Status discard(Progress copy) throws InterruptedException;

@@ -83,6 +83,11 @@ final class FakeKeyspace implements Target {
     }
 
     @Override
+    public void clearLeases(long source, Position at) {
+        leases.clear();
+    }
+
+    @Override
     public Page keysAfter(byte[] last) {
         return new Page(
                 progress.position(),
@@ -92,9 +97,13 @@ final class FakeKeyspace implements Target {
     }
 
     @Override
-    public Status cutOver(long source, Position at, byte[] auth) {
+    public Status cutOver(long source, Position at, int leaseCount, byte[] auth) {
+        assertThat(leases).hasSize(leaseCount);
         assertThat(at).isEqualTo(progress.position());
         state = State.CUT_OVER;
+        if (writesLeft-- == 0) {
+            throw new CliException(ExitCode.UNREACHABLE, "interrupted");
+        }
         return status(source);
     }
 

@@ -146,6 +146,40 @@ class MigrationTest {
     }
 
     @Test
+    void aLeaseThatEndsDuringAFailedAttemptDoesNotComeBack() throws InterruptedException {
+        etcd.leases.put(5L, 60L);
+        etcd.others = () -> {
+            if (keyspace.leases.containsKey(5L) && etcd.leases.remove(5L) != null) {
+                etcd.txn("-k10");
+            }
+        };
+        assertThatThrownBy(this::migrate).hasMessageContaining("there was no cutover");
+
+        assertMigrated(migrate());
+        assertThat(keyspace.leases).isEmpty();
+    }
+
+    @Test
+    void aCutoverWithAnUnknownOutcomeSaysSoAndTheNextRunTells() throws InterruptedException {
+        copyOnly();
+        err.reset();
+        keyspace.writesLeft = 0;
+
+        assertThatThrownBy(this::migrate).hasMessage("interrupted");
+
+        assertThat(err.toString(UTF_8)).contains("may have been opened").doesNotContain("refuses clients");
+        assertMigrated(migrate());
+    }
+
+    @Test
+    void tooManyRolesAreRefusedBeforeTheCopy() {
+        etcd.accounts = new Accounts(false, Map.of(), Map.of("large", List.of(new byte[1 << 20])));
+
+        assertRefused("exceed 1 MiB");
+        assertThat(keyspace.state).isEqualTo(State.MISSING);
+    }
+
+    @Test
     void aChangeAfterTheCutoverFailsTheNextRun() throws InterruptedException {
         long revision = migrate().revision();
         assertThat(migrate().pause()).isEmpty();
