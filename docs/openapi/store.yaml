@@ -3,8 +3,7 @@ openapi: 3.1.0
 info:
   title: Ashlar store
   version: v1
-  description: Served by every store; any store answers for any key. Every error is
-    application/problem+json with a stable code.
+  description: "Served by every store; any store serves any key. Every error is application/problem+json with a stable code."
 servers:
 - url: "http://{store}:{port}"
   variables:
@@ -85,7 +84,7 @@ paths:
       - $ref: "#/components/parameters/have"
       responses:
         "200":
-          description: The key is there
+          description: The key exists
           headers:
             ETag:
               $ref: "#/components/headers/revision"
@@ -94,28 +93,26 @@ paths:
         "304":
           description: Unchanged
         "400":
-          description: "Not valid; nothing was changed: invalid_argument"
+          description: "Invalid request; nothing was changed: invalid_argument"
         "401":
           description: "No token, or one that is not valid: unauthenticated"
         "403":
           description: "Not permitted, by the token or for a web page of another origin:\
             \ forbidden"
         "404":
-          description: "There is no such thing: not_found"
+          description: "Not found: not_found"
         "405":
-          description: "Not a method of this path: method_not_allowed"
+          description: "The path does not support this method: method_not_allowed"
         "412":
           description: "If-Match does not hold: revision_mismatch"
         "414":
           description: "The key is too long: key_too_long"
         "429":
-          description: "Not now, nothing was changed; try again after Retry-After:\
-            \ too_many_requests"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
         "500":
-          description: "A fault of the server, which its log tells: internal"
+          description: "A server error; its log has the cause: internal"
         "503":
-          description: "Not now, nothing was changed; try again after Retry-After:\
-            \ no_leader, draining, disk_full, stale, restoring"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring"
     put:
       operationId: put
       summary: Write a key
@@ -221,9 +218,7 @@ paths:
     get:
       operationId: scan
       summary: "Keys in order, over all shards"
-      description: "With Accept application/x-ndjson all of them as a stream, an item\
-        \ a line. When the token of the client goes meanwhile, the last line has code\
-        \ and detail instead of a key, and the body breaks off."
+      description: "With Accept application/x-ndjson, all keys are streamed, one per line. If the client's token is revoked meanwhile, the last line has code and detail instead of a key, and the response is aborted."
       tags:
       - keys
       parameters:
@@ -238,7 +233,7 @@ paths:
           $ref: "#/components/schemas/Bound"
       - name: to
         in: query
-        description: First key that is left out
+        description: End of the range (exclusive)
         schema:
           $ref: "#/components/schemas/Bound"
       - name: limit
@@ -250,7 +245,7 @@ paths:
           minimum: 1
       - name: cursor
         in: query
-        description: From the page before
+        description: The cursor of the previous page
         schema:
           $ref: "#/components/schemas/Cursor"
       - name: keys_only
@@ -333,9 +328,8 @@ paths:
   /v1/batch:
     post:
       operationId: batch
-      summary: "Many writes, each by itself"
-      description: "One JSON document, or with application/x-ndjson a stream of items\
-        \ that is answered line by line while it comes, always with 200."
+      summary: Many independent writes in one request
+      description: "One JSON document, or with application/x-ndjson a stream of items whose results are streamed back line by line, always with status 200."
       tags:
       - keys
       parameters:
@@ -369,7 +363,7 @@ paths:
               schema:
                 type: string
         "207":
-          description: Some did not
+          description: Some writes failed
           content:
             application/json:
               schema:
@@ -467,10 +461,7 @@ paths:
       operationId: watch
       summary: "Every put and delete from now on, or from a cursor, as server-sent\
         \ events"
-      description: "The first event is open; then put and delete; a comment and an\
-        \ id every 10 s. The last event is resync when the history is gone (code compacted)\
-        \ or the client too slow (too_many_requests), and refused when its token has\
-        \ gone."
+      description: "The first event is open; then put and delete; a comment and an id every 10 s. The last event is resync when the history is compacted (code compacted) or the client is too slow (too_many_requests), and refused when its token is revoked."
       tags:
       - watch
       parameters:
@@ -494,12 +485,12 @@ paths:
           $ref: "#/components/schemas/Flag"
       - name: Last-Event-ID
         in: header
-        description: The id of the last event; goes on behind it
+        description: Resume after the event with this id
         schema:
           $ref: "#/components/schemas/Cursor"
       responses:
         "200":
-          description: A stream without an end
+          description: An endless stream
           content:
             text/event-stream:
               schema:
@@ -635,7 +626,7 @@ paths:
     - name: name
       in: path
       required: true
-      description: As a key
+      description: Encoded like a key
       schema:
         $ref: "#/components/schemas/Key"
       example: "{job-7}lock"
@@ -671,7 +662,7 @@ paths:
           $ref: "#/components/responses/unavailable"
     post:
       operationId: lock
-      summary: "Acquire a lock, or prolong it"
+      summary: "Acquire a lock, or renew it"
       tags:
       - locks
       requestBody:
@@ -717,8 +708,7 @@ paths:
     delete:
       operationId: unlock
       summary: Release a lock
-      description: "The owner stands in the query, or in a body for programs that\
-        \ can send one with DELETE."
+      description: "The owner is given in the query, or in a body for programs that can send one with DELETE."
       tags:
       - locks
       parameters:
@@ -784,7 +774,7 @@ paths:
           \ read"
       responses:
         "200":
-          description: The file; a body that breaks off is no backup
+          description: The file; a truncated body is not a valid backup
           content:
             application/vnd.ashlar.backup:
               schema:
@@ -807,8 +797,7 @@ paths:
   /v1/revision:
     post:
       operationId: raiseRevision
-      summary: "Begins above the revisions of a backup, in a new cluster at data format\
-        \ 3"
+      summary: Raise the revisions of a new cluster above those of a backup; needs data format 3 or later
       tags:
       - cluster
       parameters:
@@ -821,8 +810,7 @@ paths:
           minimum: 0
       responses:
         "200":
-          description: Later writes get higher revisions; entity tags and fencing
-            tokens of the backup do not come again
+          description: Later writes get higher revisions; entity tags and fencing tokens of the backup are not reused
           content:
             application/json:
               schema:
@@ -929,23 +917,21 @@ paths:
       operationId: restoreRows
       summary: "Keys of etcd's API from a backup, into a keyspace that nobody has\
         \ changed"
-      description: "Rows of the backup in their order, each after its length in 4\
-        \ bytes. From the first request to the last row the keyspace takes nothing\
-        \ else. May be sent twice."
+      description: "Rows of the backup in their order, each after its length in 4 bytes. From the first request to the last row the keyspace takes nothing else. Safe to retry."
       tags:
       - cluster
       parameters:
       - name: backup
         in: query
         required: true
-        description: Tells the backup from others
+        description: Identifies the backup
         schema:
           type: string
           minLength: 1
           maxLength: 100
       - name: check
         in: query
-        description: Only tell whether the cluster would take the rows
+        description: Only check whether the cluster would accept the rows
         schema:
           $ref: "#/components/schemas/Flag"
       - name: end_leases
@@ -963,7 +949,7 @@ paths:
               format: binary
       responses:
         "204":
-          description: They are there
+          description: The rows are restored
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -994,7 +980,7 @@ paths:
     post:
       operationId: copyStep
       summary: One step of the migration of a running etcd
-      description: The body is a CopyStep of state.proto. May be sent twice.
+      description: The body is a CopyStep of state.proto. Safe to retry.
       tags:
       - cluster
       requestBody:
@@ -1259,7 +1245,7 @@ paths:
       - $ref: "#/components/parameters/have"
       responses:
         "200":
-          description: The key is there
+          description: The key exists
           headers:
             ETag:
               $ref: "#/components/headers/revision"
@@ -1268,16 +1254,16 @@ paths:
         "304":
           description: Unchanged
         "400":
-          description: "Not valid; nothing was changed: invalid_argument"
+          description: "Invalid request; nothing was changed: invalid_argument"
         "401":
           description: "No token, or one that is not valid: unauthenticated"
         "403":
           description: "Not permitted, by the token or for a web page of another origin:\
             \ forbidden"
         "404":
-          description: "There is no such thing: not_found"
+          description: "Not found: not_found"
         "405":
-          description: "Not a method of this path: method_not_allowed"
+          description: "The path does not support this method: method_not_allowed"
         "409":
           $ref: "#/components/responses/conflict"
         "412":
@@ -1285,13 +1271,11 @@ paths:
         "414":
           description: "The key is too long: key_too_long"
         "429":
-          description: "Not now, nothing was changed; try again after Retry-After:\
-            \ too_many_requests"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
         "500":
-          description: "A fault of the server, which its log tells: internal"
+          description: "A server error; its log has the cause: internal"
         "503":
-          description: "Not now, nothing was changed; try again after Retry-After:\
-            \ no_leader, draining, disk_full, stale, restoring"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring"
     put:
       operationId: putInKeyspace
       summary: Write a key
@@ -1419,7 +1403,7 @@ paths:
           $ref: "#/components/schemas/Bound"
       - name: to
         in: query
-        description: First key that is left out
+        description: End of the range (exclusive)
         schema:
           $ref: "#/components/schemas/Bound"
       - name: limit
@@ -1431,7 +1415,7 @@ paths:
           minimum: 1
       - name: cursor
         in: query
-        description: From the page before
+        description: The cursor of the previous page
         schema:
           $ref: "#/components/schemas/Cursor"
       - name: keys_only
@@ -1522,7 +1506,7 @@ paths:
     - $ref: "#/components/parameters/keyspace"
     post:
       operationId: batchInKeyspace
-      summary: "Many writes, each by itself"
+      summary: Many independent writes in one request
       description: "As batch, in a keyspace. Only the keyspace default of a cluster\
         \ with one shard takes a ttl or a fence."
       tags:
@@ -1558,7 +1542,7 @@ paths:
               schema:
                 type: string
         "207":
-          description: Some did not
+          description: Some writes failed
           content:
             application/json:
               schema:
@@ -1687,12 +1671,12 @@ paths:
           $ref: "#/components/schemas/Flag"
       - name: Last-Event-ID
         in: header
-        description: The id of the last event; goes on behind it
+        description: Resume after the event with this id
         schema:
           $ref: "#/components/schemas/Cursor"
       responses:
         "200":
-          description: A stream without an end
+          description: An endless stream
           content:
             text/event-stream:
               schema:
@@ -1727,9 +1711,7 @@ components:
       name: key
       in: path
       required: true
-      description: "1 to 1024 bytes of UTF-8, percent-encoded; a slash may stand as\
-        \ it is. Of a key with {tag}, only the part in the first braces chooses the\
-        \ shard."
+      description: "1 to 1024 bytes of UTF-8, percent-encoded; a slash needs no encoding. Of a key with {tag}, only the part in the first braces chooses the shard."
       schema:
         $ref: "#/components/schemas/Key"
       example: app/db/url
@@ -1755,16 +1737,14 @@ components:
     maxStaleness:
       name: max_staleness
       in: query
-      description: With consistency=stale alone
+      description: Only with consistency=stale
       schema:
         $ref: "#/components/schemas/Duration"
       example: 5s
     wait:
       name: wait
       in: query
-      description: "Long poll, at most 2m: answers when the key has another revision\
-        \ than that of If-None-Match, without it when it exists; after that time as\
-        \ it is"
+      description: "Long poll, at most 2m: responds when the revision differs from If-None-Match or, without that header, when the key exists. After the wait it returns the current state"
       schema:
         $ref: "#/components/schemas/Duration"
       example: 1s
@@ -1792,7 +1772,7 @@ components:
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A retry with the same one gets the first answer again
+      description: A retry with the same key gets the original response
       schema:
         type: string
         minLength: 1
@@ -1825,7 +1805,7 @@ components:
         format: int64
         minimum: 0
     servedBy:
-      description: "The store that answered, or to which the request was sent on"
+      description: "The store that served the request, or to which it was forwarded"
       schema:
         type: string
     consistency:
@@ -1836,8 +1816,7 @@ components:
         - linearizable
         - stale
     expiresInMs:
-      description: "What is left of the key's time to live, in milliseconds; not there\
-        \ when it has none"
+      description: "What is left of the key's time to live, in milliseconds; absent if it has none"
       schema:
         type: integer
         format: int64
@@ -1863,7 +1842,7 @@ components:
           schema:
             $ref: "#/components/schemas/Written"
     invalid:
-      description: "Not valid; nothing was changed: invalid_argument"
+      description: "Invalid request; nothing was changed: invalid_argument"
       content:
         application/problem+json:
           schema:
@@ -1882,19 +1861,19 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     notFound:
-      description: "There is no such thing: not_found"
+      description: "Not found: not_found"
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     notAllowed:
-      description: "Not a method of this path: method_not_allowed"
+      description: "The path does not support this method: method_not_allowed"
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     conflict:
-      description: "Not possible as things are: cross_shard, locked, conflict"
+      description: "Not possible in the current state: cross_shard, locked, conflict"
       content:
         application/problem+json:
           schema:
@@ -1931,7 +1910,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     later:
-      description: "Not now, nothing was changed; try again after Retry-After: too_many_requests"
+      description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -1940,14 +1919,13 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     internal:
-      description: "A fault of the server, which its log tells: internal"
+      description: "A server error; its log has the cause: internal"
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     unavailable:
-      description: "Not now, nothing was changed; try again after Retry-After: no_leader,\
-        \ draining, disk_full, stale, restoring"
+      description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -1990,7 +1968,7 @@ components:
     Cursor:
       type: string
       pattern: "^[A-Za-z0-9_-]*$"
-      description: Made by a store; means nothing to others. Empty is none
+      description: Opaque to clients; empty means no cursor
     Duration:
       type: string
       pattern: "^[0-9]{1,12}(ms|s|m|h)$"
@@ -2002,7 +1980,7 @@ components:
     ContentType:
       type: string
       pattern: "^[ -~]{1,256}$"
-      description: "Given back as it came, whether it is a media type or not"
+      description: "Returned unchanged, whether it is a media type or not"
     Owner:
       type: string
       minLength: 1
@@ -2123,12 +2101,11 @@ components:
         expires_in_ms:
           type: integer
           format: int64
-          description: What is left of its time to live; not there when it has none
+          description: What is left of its time to live; absent if it has none
         lease_expires_in_ms:
           type: integer
           format: int64
-          description: What is left of its lease of etcd's API; not there when it
-            has none
+          description: "What is left of its lease of etcd's API; absent if it has none"
     RangeDeleted:
       type: object
       required:
@@ -2193,7 +2170,7 @@ components:
       - key
       minProperties: 2
       additionalProperties: false
-      description: One of the others beside the key
+      description: The key and exactly one other field
       maxProperties: 2
       properties:
         key:
@@ -2347,7 +2324,7 @@ components:
           $ref: "#/components/schemas/Duration"
         revision:
           $ref: "#/components/schemas/Revision"
-          description: Only when it is still the same
+          description: Only if the key still has this revision
         absent:
           type: boolean
           enum:
@@ -2372,7 +2349,7 @@ components:
           $ref: "#/components/schemas/Key"
         revision:
           $ref: "#/components/schemas/Revision"
-          description: Only when it is still the same
+          description: Only if the key still has this revision
         idempotency_key:
           type: string
           minLength: 1
@@ -2397,7 +2374,7 @@ components:
       properties:
         status:
           type: integer
-          description: That of the same write alone
+          description: The status that this write would get as a single request
         line:
           type: integer
           format: int64
@@ -2429,7 +2406,7 @@ components:
           - refused
         id:
           type: string
-          description: The cursor behind it
+          description: The cursor after this event
         retry:
           type: integer
           description: In milliseconds
@@ -2469,7 +2446,7 @@ components:
           format: int64
         acquired:
           type: boolean
-          description: false when it was held already and is prolonged
+          description: false when it was held already and is renewed
         ttl_ms:
           type: integer
           format: int64
@@ -2491,7 +2468,7 @@ components:
           description: The one that was asked for
         shards:
           type: integer
-          description: "With a prefix: the number of shards; each is asked by itself"
+          description: "With a prefix: the number of shards; query each one separately"
         items:
           type: array
           items:
@@ -2503,7 +2480,7 @@ components:
             properties:
               key:
                 type: string
-                description: In an answer for a prefix
+                description: In a response for a prefix
               revision:
                 type: integer
                 format: int64
@@ -2526,7 +2503,7 @@ components:
         since_ms:
           type: integer
           format: int64
-          description: From when on changes are remembered
+          description: Time of the oldest remembered change
         shard:
           type: integer
     Locks:
@@ -2555,10 +2532,10 @@ components:
               expires_in_ms:
                 type: integer
                 format: int64
-                description: For how long at most
+                description: Remaining time
         more:
           type: boolean
-          description: Whether there are further ones
+          description: Whether there are more
     LockHolder:
       type: object
       required:
@@ -2578,7 +2555,7 @@ components:
         expires_in_ms:
           type: integer
           format: int64
-          description: For how long at most
+          description: Remaining time
         shard:
           type: integer
     ClusterView:

@@ -35,7 +35,7 @@ BEYOND_SCHEMAS = [
     ("lock|unlock|lockHolder", r"leads out of /v1/locks/"),
     # Rows and steps have a form of their own.
     ("restoreRows", r"has no rows of a backup"),
-    ("copyStep", r"is no step of a migration|is not what this call takes"),
+    ("copyStep", r"is no step of a migration|is not valid for this call"),
     ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
 ]
 EXCUSES = {rule for _, rule in BEYOND_SCHEMAS}

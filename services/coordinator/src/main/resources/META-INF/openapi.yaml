@@ -3,7 +3,7 @@ openapi: 3.1.0
 info:
   title: Ashlar coordinator
   version: v1
-  description: Knows who is where. Any coordinator answers. Every error is application/problem+json with a stable code.
+  description: 'Placement and administration. Any coordinator serves any call. Every error is application/problem+json with a stable code.'
 servers:
   - url: http://{coordinator}:{port}
     variables: {coordinator: {default: localhost}, port: {default: '8180'}}
@@ -35,14 +35,14 @@ paths:
   /v1/events/stream:
     get:
       operationId: eventStream
-      summary: The same as server-sent events, from now on or behind Last-Event-ID
+      summary: 'The same as server-sent events, from now on or after Last-Event-ID'
       tags: [cluster]
       parameters:
         - {name: after, in: query, description: The number of an event, as Last-Event-ID, schema: {type: integer, format: int64, minimum: 0}}
-        - {name: Last-Event-ID, in: header, description: The number of the last event; goes on behind it, schema: {type: integer, format: int64, minimum: 0}}
+        - {name: Last-Event-ID, in: header, description: Resume after the event with this id, schema: {type: integer, format: int64, minimum: 0}}
       responses:
         '200':
-          description: A stream without an end
+          description: An endless stream
           content:
             text/event-stream: {schema: {$ref: '#/components/schemas/StreamedEvent'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -81,7 +81,7 @@ paths:
         - {name: compact, in: query, schema: {type: boolean}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
       responses:
         '200':
-          description: The file; a body that breaks off is no backup
+          description: The file; a truncated body is not a valid backup
           content:
             application/vnd.ashlar.backup: {schema: {type: string, format: binary}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -100,7 +100,7 @@ paths:
         - $ref: '#/components/parameters/store'
       responses:
         '200':
-          description: Ordered, or so already
+          description: 'Accepted, or already done'
           content:
             application/json: {schema: {$ref: '#/components/schemas/AdminAnswer'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -117,13 +117,13 @@ paths:
   /v1/stores/{name}/undrain:
     post:
       operationId: undrain
-      summary: Let a store serve as any other again
+      summary: Cancel the drain or decommission of a store
       tags: [orders]
       parameters:
         - $ref: '#/components/parameters/store'
       responses:
         '200':
-          description: Ordered, or so already
+          description: 'Accepted, or already done'
           content:
             application/json: {schema: {$ref: '#/components/schemas/AdminAnswer'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -140,13 +140,13 @@ paths:
   /v1/stores/{name}/decommission:
     post:
       operationId: decommission
-      summary: Move all replicas away from a store, for good
+      summary: Move all replicas away from a store permanently
       tags: [orders]
       parameters:
         - $ref: '#/components/parameters/store'
       responses:
         '200':
-          description: Ordered, or so already
+          description: 'Accepted, or already done'
           content:
             application/json: {schema: {$ref: '#/components/schemas/AdminAnswer'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -163,7 +163,7 @@ paths:
   /v1/shards/{id}/transfer:
     post:
       operationId: transfer
-      summary: Have a store with a voter lead a shard
+      summary: Transfer the leadership of a shard to a store with a voter
       tags: [orders]
       parameters:
         - $ref: '#/components/parameters/shard'
@@ -173,7 +173,7 @@ paths:
           application/json: {schema: {$ref: '#/components/schemas/TransferRequest'}}
       responses:
         '200':
-          description: Ordered, or so already
+          description: 'Accepted, or already done'
           content:
             application/json: {schema: {$ref: '#/components/schemas/AdminAnswer'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -211,7 +211,7 @@ paths:
       tags: [orders]
       responses:
         '200':
-          description: Ordered, or so already
+          description: 'Accepted, or already done'
           content:
             application/json: {schema: {$ref: '#/components/schemas/AdminAnswer'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -249,7 +249,7 @@ components:
       schema: {type: integer, minimum: 1}
   responses:
     invalid:
-      description: 'Not valid; nothing was changed: invalid_argument'
+      description: 'Invalid request; nothing was changed: invalid_argument'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unauthenticated:
@@ -261,15 +261,15 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     notFound:
-      description: 'There is no such thing: not_found'
+      description: 'Not found: not_found'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     notAllowed:
-      description: 'Not a method of this path: method_not_allowed'
+      description: 'The path does not support this method: method_not_allowed'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     conflict:
-      description: 'Not possible as things are: cross_shard, locked, conflict'
+      description: 'Not possible in the current state: cross_shard, locked, conflict'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     tooLarge:
@@ -277,16 +277,16 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     later:
-      description: 'Not now, nothing was changed; try again after Retry-After: too_many_requests'
+      description: 'Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests'
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     internal:
-      description: 'A fault of the server, which its log tells: internal'
+      description: 'A server error; its log has the cause: internal'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unavailable:
-      description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale'
+      description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale'
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
@@ -315,13 +315,13 @@ components:
       properties:
         subject: {type: string, description: What it is about}
         state: {type: string, description: Its state from now on}
-        changed: {type: boolean, description: false when it was so already}
+        changed: {type: boolean, description: false if nothing had to change}
     GateAnswer:
       type: object
       required: [verdict, reasons]
       properties:
         verdict: {type: string, enum: [proceed, hold]}
-        reasons: {type: array, items: {type: string}, description: None with proceed}
+        reasons: {type: array, items: {type: string}, description: Empty if the verdict is proceed}
     TransferRequest:
       type: object
       required: [to]

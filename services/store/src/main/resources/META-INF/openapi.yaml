@@ -3,7 +3,7 @@ openapi: 3.1.0
 info:
   title: Ashlar store
   version: v1
-  description: Served by every store; any store answers for any key. Every error is application/problem+json with a stable code.
+  description: 'Served by every store; any store serves any key. Every error is application/problem+json with a stable code.'
 servers:
   - url: http://{store}:{port}
     variables: {store: {default: localhost}, port: {default: '8080'}}
@@ -51,18 +51,18 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/have'
       responses:
-        '200': {description: The key is there, headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}}}
+        '200': {description: The key exists, headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}}}
         '304': {description: Unchanged}
-        '400': {description: 'Not valid; nothing was changed: invalid_argument'}
+        '400': {description: 'Invalid request; nothing was changed: invalid_argument'}
         '401': {description: 'No token, or one that is not valid: unauthenticated'}
         '403': {description: 'Not permitted, by the token or for a web page of another origin: forbidden'}
-        '404': {description: 'There is no such thing: not_found'}
-        '405': {description: 'Not a method of this path: method_not_allowed'}
+        '404': {description: 'Not found: not_found'}
+        '405': {description: 'The path does not support this method: method_not_allowed'}
         '412': {description: 'If-Match does not hold: revision_mismatch'}
         '414': {description: 'The key is too long: key_too_long'}
-        '429': {description: 'Not now, nothing was changed; try again after Retry-After: too_many_requests'}
-        '500': {description: 'A fault of the server, which its log tells: internal'}
-        '503': {description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale, restoring'}
+        '429': {description: 'Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests'}
+        '500': {description: 'A server error; its log has the cause: internal'}
+        '503': {description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring'}
     put:
       operationId: put
       summary: Write a key
@@ -124,14 +124,14 @@ paths:
     get:
       operationId: scan
       summary: Keys in order, over all shards
-      description: With Accept application/x-ndjson all of them as a stream, an item a line. When the token of the client goes meanwhile, the last line has code and detail instead of a key, and the body breaks off.
+      description: "With Accept application/x-ndjson, all keys are streamed, one per line. If the client's token is revoked meanwhile, the last line has code and detail instead of a key, and the response is aborted."
       tags: [keys]
       parameters:
         - {name: prefix, in: query, schema: {$ref: '#/components/schemas/Bound'}}
         - {name: from, in: query, description: First key, schema: {$ref: '#/components/schemas/Bound'}}
-        - {name: to, in: query, description: First key that is left out, schema: {$ref: '#/components/schemas/Bound'}}
+        - {name: to, in: query, description: End of the range (exclusive), schema: {$ref: '#/components/schemas/Bound'}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 10000, default: 100}}
-        - {name: cursor, in: query, description: From the page before, schema: {$ref: '#/components/schemas/Cursor'}}
+        - {name: cursor, in: query, description: The cursor of the previous page, schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: keys_only, in: query, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: reverse, in: query, schema: {$ref: '#/components/schemas/Flag'}}
       responses:
@@ -173,8 +173,8 @@ paths:
   /v1/batch:
     post:
       operationId: batch
-      summary: Many writes, each by itself
-      description: One JSON document, or with application/x-ndjson a stream of items that is answered line by line while it comes, always with 200.
+      summary: Many independent writes in one request
+      description: 'One JSON document, or with application/x-ndjson a stream of items whose results are streamed back line by line, always with status 200.'
       tags: [keys]
       parameters:
         - $ref: '#/components/parameters/fencing'
@@ -192,7 +192,7 @@ paths:
             application/json: {schema: {$ref: '#/components/schemas/BatchAnswers'}}
             application/x-ndjson: {schema: {type: string}}
         '207':
-          description: Some did not
+          description: Some writes failed
           content:
             application/json: {schema: {$ref: '#/components/schemas/BatchAnswers'}}
             application/x-ndjson: {schema: {type: string}}
@@ -245,17 +245,17 @@ paths:
     get:
       operationId: watch
       summary: Every put and delete from now on, or from a cursor, as server-sent events
-      description: The first event is open; then put and delete; a comment and an id every 10 s. The last event is resync when the history is gone (code compacted) or the client too slow (too_many_requests), and refused when its token has gone.
+      description: 'The first event is open; then put and delete; a comment and an id every 10 s. The last event is resync when the history is compacted (code compacted) or the client is too slow (too_many_requests), and refused when its token is revoked.'
       tags: [watch]
       parameters:
         - {name: prefix, in: query, schema: {$ref: '#/components/schemas/Bound'}}
         - {name: key, in: query, description: One key instead of a prefix, schema: {$ref: '#/components/schemas/Key'}}
         - {name: from, in: query, description: 'A cursor, as Last-Event-ID', schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: keys_only, in: query, schema: {$ref: '#/components/schemas/Flag'}}
-        - {name: Last-Event-ID, in: header, description: The id of the last event; goes on behind it, schema: {$ref: '#/components/schemas/Cursor'}}
+        - {name: Last-Event-ID, in: header, description: Resume after the event with this id, schema: {$ref: '#/components/schemas/Cursor'}}
       responses:
         '200':
-          description: A stream without an end
+          description: An endless stream
           content:
             text/event-stream: {schema: {$ref: '#/components/schemas/WatchEvent'}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -316,7 +316,7 @@ paths:
         '504': {$ref: '#/components/responses/unknown'}
   /v1/locks/{name}:
     parameters:
-      - {name: name, in: path, required: true, description: As a key, schema: {$ref: '#/components/schemas/Key'}, example: '{job-7}lock'}
+      - {name: name, in: path, required: true, description: Encoded like a key, schema: {$ref: '#/components/schemas/Key'}, example: '{job-7}lock'}
     get:
       operationId: lockHolder
       summary: Who holds a lock
@@ -337,7 +337,7 @@ paths:
         '503': {$ref: '#/components/responses/unavailable'}
     post:
       operationId: lock
-      summary: Acquire a lock, or prolong it
+      summary: 'Acquire a lock, or renew it'
       tags: [locks]
       requestBody:
         required: true
@@ -365,7 +365,7 @@ paths:
     delete:
       operationId: unlock
       summary: Release a lock
-      description: The owner stands in the query, or in a body for programs that can send one with DELETE.
+      description: 'The owner is given in the query, or in a body for programs that can send one with DELETE.'
       tags: [locks]
       parameters:
         - {name: owner, in: query, schema: {$ref: '#/components/schemas/Owner'}}
@@ -399,7 +399,7 @@ paths:
         - {name: compact, in: query, schema: {type: boolean}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
       responses:
         '200':
-          description: The file; a body that breaks off is no backup
+          description: The file; a truncated body is not a valid backup
           content:
             application/vnd.ashlar.backup: {schema: {type: string, format: binary}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -412,13 +412,13 @@ paths:
   /v1/revision:
     post:
       operationId: raiseRevision
-      summary: Begins above the revisions of a backup, in a new cluster at data format 3
+      summary: Raise the revisions of a new cluster above those of a backup; needs data format 3 or later
       tags: [cluster]
       parameters:
         - {name: above, in: query, required: true, schema: {type: integer, minimum: 0, maximum: 4503599627370496}}
       responses:
         '200':
-          description: Later writes get higher revisions; entity tags and fencing tokens of the backup do not come again
+          description: Later writes get higher revisions; entity tags and fencing tokens of the backup are not reused
           content:
             application/json: {schema: {type: object, properties: {above: {type: integer, format: int64}}, required: [above]}}
         '400': {$ref: '#/components/responses/invalid'}
@@ -473,18 +473,18 @@ paths:
     post:
       operationId: restoreRows
       summary: Keys of etcd's API from a backup, into a keyspace that nobody has changed
-      description: Rows of the backup in their order, each after its length in 4 bytes. From the first request to the last row the keyspace takes nothing else. May be sent twice.
+      description: 'Rows of the backup in their order, each after its length in 4 bytes. From the first request to the last row the keyspace takes nothing else. Safe to retry.'
       tags: [cluster]
       parameters:
-        - {name: backup, in: query, required: true, description: Tells the backup from others, schema: {type: string, minLength: 1, maxLength: 100}}
-        - {name: check, in: query, description: Only tell whether the cluster would take the rows, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: backup, in: query, required: true, description: Identifies the backup, schema: {type: string, minLength: 1, maxLength: 100}}
+        - {name: check, in: query, description: Only check whether the cluster would accept the rows, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: end_leases, in: query, description: 'Ends the leases of clients that came early, and deletes their keys. Otherwise a lease refuses the restore', schema: {$ref: '#/components/schemas/Flag'}}
       requestBody:
         required: false
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
       responses:
-        '204': {description: They are there}
+        '204': {description: The rows are restored}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
@@ -503,7 +503,7 @@ paths:
     post:
       operationId: copyStep
       summary: One step of the migration of a running etcd
-      description: The body is a CopyStep of state.proto. May be sent twice.
+      description: The body is a CopyStep of state.proto. Safe to retry.
       tags: [cluster]
       requestBody:
         required: false
@@ -536,7 +536,7 @@ components:
       name: key
       in: path
       required: true
-      description: 1 to 1024 bytes of UTF-8, percent-encoded; a slash may stand as it is. Of a key with {tag}, only the part in the first braces chooses the shard.
+      description: '1 to 1024 bytes of UTF-8, percent-encoded; a slash needs no encoding. Of a key with {tag}, only the part in the first braces chooses the shard.'
       schema: {$ref: '#/components/schemas/Key'}
       example: app/db/url
     keyspace:
@@ -553,13 +553,13 @@ components:
     maxStaleness:
       name: max_staleness
       in: query
-      description: With consistency=stale alone
+      description: Only with consistency=stale
       schema: {$ref: '#/components/schemas/Duration'}
       example: 5s
     wait:
       name: wait
       in: query
-      description: 'Long poll, at most 2m: answers when the key has another revision than that of If-None-Match, without it when it exists; after that time as it is'
+      description: 'Long poll, at most 2m: responds when the revision differs from If-None-Match or, without that header, when the key exists. After the wait it returns the current state'
       schema: {$ref: '#/components/schemas/Duration'}
       example: 1s
     have:
@@ -580,7 +580,7 @@ components:
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A retry with the same one gets the first answer again
+      description: A retry with the same key gets the original response
       schema: {type: string, minLength: 1, maxLength: 128}
     fencing:
       name: Ashlar-Fencing
@@ -598,13 +598,13 @@ components:
       description: The revision of the shard that was read, or that of the change; the only place with that of a deletion
       schema: {type: integer, format: int64, minimum: 0}
     servedBy:
-      description: The store that answered, or to which the request was sent on
+      description: 'The store that served the request, or to which it was forwarded'
       schema: {type: string}
     consistency:
       description: How it was read
       schema: {type: string, enum: [linearizable, stale]}
     expiresInMs:
-      description: What is left of the key's time to live, in milliseconds; not there when it has none
+      description: "What is left of the key's time to live, in milliseconds; absent if it has none"
       schema: {type: integer, format: int64}
     retryAfter:
       description: Seconds after which a retry may succeed
@@ -616,7 +616,7 @@ components:
       content:
         application/json: {schema: {$ref: '#/components/schemas/Written'}}
     invalid:
-      description: 'Not valid; nothing was changed: invalid_argument'
+      description: 'Invalid request; nothing was changed: invalid_argument'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unauthenticated:
@@ -628,15 +628,15 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     notFound:
-      description: 'There is no such thing: not_found'
+      description: 'Not found: not_found'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     notAllowed:
-      description: 'Not a method of this path: method_not_allowed'
+      description: 'The path does not support this method: method_not_allowed'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     conflict:
-      description: 'Not possible as things are: cross_shard, locked, conflict'
+      description: 'Not possible in the current state: cross_shard, locked, conflict'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     compacted:
@@ -660,16 +660,16 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     later:
-      description: 'Not now, nothing was changed; try again after Retry-After: too_many_requests'
+      description: 'Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests'
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     internal:
-      description: 'A fault of the server, which its log tells: internal'
+      description: 'A server error; its log has the cause: internal'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     unavailable:
-      description: 'Not now, nothing was changed; try again after Retry-After: no_leader, draining, disk_full, stale, restoring'
+      description: 'Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring'
       headers: {Retry-After: {$ref: '#/components/headers/retryAfter'}}
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
@@ -703,7 +703,7 @@ components:
       maxLength: 1024
     Cursor:
       type: string
-      description: Made by a store; means nothing to others. Empty is none
+      description: Opaque to clients; empty means no cursor
       pattern: '^[A-Za-z0-9_-]*$'
     Duration:
       type: string
@@ -715,7 +715,7 @@ components:
       pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}(==)?|[A-Za-z0-9+/]{3}=?)?$'
     ContentType:
       type: string
-      description: Given back as it came, whether it is a media type or not
+      description: 'Returned unchanged, whether it is a media type or not'
       pattern: '^[ -~]{1,256}$'
     Owner:
       type: string
@@ -765,8 +765,8 @@ components:
         value: {type: string, contentEncoding: base64, description: Not with keys_only}
         revision: {type: integer, format: int64}
         content_type: {type: string}
-        expires_in_ms: {type: integer, format: int64, description: What is left of its time to live; not there when it has none}
-        lease_expires_in_ms: {type: integer, format: int64, description: "What is left of its lease of etcd's API; not there when it has none"}
+        expires_in_ms: {type: integer, format: int64, description: What is left of its time to live; absent if it has none}
+        lease_expires_in_ms: {type: integer, format: int64, description: "What is left of its lease of etcd's API; absent if it has none"}
     RangeDeleted:
       type: object
       required: [deleted, atomic]
@@ -803,7 +803,7 @@ components:
       type: object
       required: [key]
       additionalProperties: false
-      description: One of the others beside the key
+      description: The key and exactly one other field
       minProperties: 2
       maxProperties: 2
       properties:
@@ -866,7 +866,7 @@ components:
         text: {type: string, description: Instead of value}
         content_type: {$ref: '#/components/schemas/ContentType'}
         ttl: {$ref: '#/components/schemas/Duration'}
-        revision: {$ref: '#/components/schemas/Revision', description: Only when it is still the same}
+        revision: {$ref: '#/components/schemas/Revision', description: Only if the key still has this revision}
         absent: {type: boolean, enum: [true], description: Only when there is no such key}
         idempotency_key: {type: string, minLength: 1, maxLength: 128}
       oneOf:
@@ -880,7 +880,7 @@ components:
       properties:
         op: {type: string, enum: [delete]}
         key: {$ref: '#/components/schemas/Key'}
-        revision: {$ref: '#/components/schemas/Revision', description: Only when it is still the same}
+        revision: {$ref: '#/components/schemas/Revision', description: Only if the key still has this revision}
         idempotency_key: {type: string, minLength: 1, maxLength: 128}
     BatchAnswers:
       type: object
@@ -892,7 +892,7 @@ components:
       type: object
       required: [status]
       properties:
-        status: {type: integer, description: That of the same write alone}
+        status: {type: integer, description: The status that this write would get as a single request}
         line: {type: integer, format: int64, description: Of a problem in a stream; from 1}
         key: {type: string}
         revision: {type: integer, format: int64}
@@ -904,7 +904,7 @@ components:
       required: [data]
       properties:
         event: {type: string, enum: [open, put, delete, resync, refused]}
-        id: {type: string, description: The cursor behind it}
+        id: {type: string, description: The cursor after this event}
         retry: {type: integer, description: In milliseconds}
         data: {type: string, contentMediaType: application/json}
     LockRequest:
@@ -922,7 +922,7 @@ components:
         name: {type: string}
         owner: {type: string}
         fencing_token: {type: integer, format: int64}
-        acquired: {type: boolean, description: false when it was held already and is prolonged}
+        acquired: {type: boolean, description: false when it was held already and is renewed}
         ttl_ms: {type: integer, format: int64}
         shard: {type: integer}
     History:
@@ -931,21 +931,21 @@ components:
       properties:
         key: {type: string, description: The one that was asked for}
         prefix: {type: string, description: The one that was asked for}
-        shards: {type: integer, description: 'With a prefix: the number of shards; each is asked by itself'}
+        shards: {type: integer, description: 'With a prefix: the number of shards; query each one separately'}
         items:
           type: array
           items:
             type: object
             required: [revision, at_ms, event]
             properties:
-              key: {type: string, description: In an answer for a prefix}
+              key: {type: string, description: In a response for a prefix}
               revision: {type: integer, format: int64}
               at_ms: {type: integer, format: int64, description: 'By the clock of the shard, since 1970'}
               event: {type: string, enum: [put, delete]}
               value: {$ref: '#/components/schemas/Base64'}
               content_type: {type: string}
         more: {type: boolean, description: Whether older changes are remembered}
-        since_ms: {type: integer, format: int64, description: From when on changes are remembered}
+        since_ms: {type: integer, format: int64, description: Time of the oldest remembered change}
         shard: {type: integer}
     Locks:
       type: object
@@ -960,8 +960,8 @@ components:
               name: {type: string}
               owner: {type: string}
               fencing_token: {type: integer, format: int64}
-              expires_in_ms: {type: integer, format: int64, description: For how long at most}
-        more: {type: boolean, description: Whether there are further ones}
+              expires_in_ms: {type: integer, format: int64, description: Remaining time}
+        more: {type: boolean, description: Whether there are more}
     LockHolder:
       type: object
       required: [name, owner, fencing_token, expires_in_ms, shard]
@@ -969,7 +969,7 @@ components:
         name: {type: string}
         owner: {type: string}
         fencing_token: {type: integer, format: int64}
-        expires_in_ms: {type: integer, format: int64, description: For how long at most, unless it is prolonged}
+        expires_in_ms: {type: integer, format: int64, description: Remaining time, unless it is prolonged}
         shard: {type: integer}
     ClusterView:
       required: [cluster_id, source, authoritative, map_epoch, shards, stores, coordinators, health, problems, auth]

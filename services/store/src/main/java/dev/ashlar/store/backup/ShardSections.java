@@ -167,7 +167,7 @@ public class ShardSections {
                     shard, "the leader cannot be reached: " + failed.getCause().getMessage());
         } catch (TimeoutException late) {
             future.cancel(false);
-            throw LeaderWait.noLeader(shard, "the leader does not answer");
+            throw LeaderWait.noLeader(shard, "the leader does not respond");
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the store is stopping");

@@ -117,7 +117,7 @@ public class KvRoute {
         boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
         if (!read && !method.equals(HttpMethod.PUT) && !method.equals(HttpMethod.DELETE)) {
             request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, PUT, DELETE");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not a method of a key");
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not supported for a key");
         }
         String key = key(path);
         scopes.enter(request, named, scope -> serve(request, scope, key, read));

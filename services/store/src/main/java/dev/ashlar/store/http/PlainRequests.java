@@ -85,7 +85,7 @@ class PlainRequests implements Shortcut.Taker {
             StoreMemory memory) {
         this.account = memory.budget().defaultAccount();
         this.answered = Counter.builder("ashlar_plain_requests")
-                .description("Requests for keys that were answered without the router")
+                .description("Requests for keys that were served on the fast path")
                 .register(registry);
         this.map = map;
         this.replicas = replicas;

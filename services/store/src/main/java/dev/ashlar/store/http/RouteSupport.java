@@ -71,7 +71,7 @@ public class RouteSupport {
             request.response().putHeader(HttpHeaders.ALLOW, methods);
             throw new ApiException(
                     ErrorCode.METHOD_NOT_ALLOWED,
-                    request.method() + " is not a method of " + path.replace(":name", "{name}"));
+                    request.method() + " is not supported for " + path.replace(":name", "{name}"));
         }
     }
 

@@ -81,7 +81,7 @@ public class Writes {
     }
 
     private static IllegalStateException otherCommand(KvResult result) {
-        return new IllegalStateException("a write of one key was answered by " + result);
+        return new IllegalStateException("a write of one key got the unexpected result " + result);
     }
 
     private void preconditionFailed(

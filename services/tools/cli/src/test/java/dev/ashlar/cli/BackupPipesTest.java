@@ -40,7 +40,7 @@ class BackupPipesTest {
         assertThat(ashlar(new byte[0], "backup", "-")).isZero();
 
         assertThat(out.toByteArray()).isEqualTo(backup);
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("whole, cluster c-1, 1 shard, 1 key");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("complete, cluster c-1, 1 shard, 1 key");
     }
 
     @Test
@@ -95,7 +95,7 @@ class BackupPipesTest {
 
         assertThat(ashlar(backup("a", SAVED), "restore", "-")).isEqualTo(3);
 
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("the key a is there already with another value");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("the key a already exists with another value");
     }
 
     @Test
@@ -105,7 +105,7 @@ class BackupPipesTest {
         assertThat(ashlar(backup("a", SAVED), "restore", "-")).isEqualTo(3);
 
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .contains("the disk has failed", "go on with --resume")
+                .contains("the disk has failed", "continue with --resume")
                 .doesNotContain("another value");
     }
 

@@ -87,8 +87,8 @@ final class KeyWriter implements AutoCloseable {
     Optional<String> conflicts() {
         long more = different.get() - 1;
         return Optional.ofNullable(firstDifferent.get())
-                .map(key -> "the key " + key + " is there already with another value"
-                        + (more == 0 ? "" : ", and so are " + more + " more"));
+                .map(key -> "the key " + key + " already exists with another value"
+                        + (more == 0 ? "" : ", and so do " + more + " more"));
     }
 
     @Override

@@ -260,7 +260,7 @@ public final class Restore {
 
     private static String refusal(String keyspace, String why) {
         return "the backup has the keyspace " + keyspace
-                + " of etcd's API, which this cluster does not take. Nothing was sent: " + why;
+                + " of etcd's API, which this cluster does not accept. Nothing was sent: " + why;
     }
 
     /** Through {@code /v1/kv} alone these keys would come back without their leases, and never expire. Returns their number. */

@@ -57,7 +57,7 @@ final class OneSocket implements Transport {
             }
             return answer;
         } catch (SocketTimeoutException late) {
-            throw new HttpTimeoutException("no answer in time");
+            throw new HttpTimeoutException("no response in time");
         }
     }
 

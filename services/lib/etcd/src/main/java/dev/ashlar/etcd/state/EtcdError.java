@@ -43,12 +43,13 @@ public enum EtcdError {
     PERMISSION_NOT_GRANTED(Code.FAILED_PRECONDITION, "etcdserver: permission is not granted to the role"),
     INVALID_AUTH_MANAGEMENT(Code.INVALID_ARGUMENT, "etcdserver: invalid auth management"),
     AUTH_BY_CLUSTER(
-            Code.FAILED_PRECONDITION, "ashlar: this cluster has tokens, which permit more and less than users would"),
+            Code.FAILED_PRECONDITION,
+            "ashlar: this cluster uses tokens, so etcd's authentication cannot be switched on or off"),
     AUTH_NOT_ENABLED(Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
     NO_ELECTED(Code.UNKNOWN, "election: no leader"),
     NOT_ELECTED(Code.UNKNOWN, "election: not leader"),
     SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
-    NOT_A_REQUEST(Code.INVALID_ARGUMENT, "ashlar: the request is not what this call takes"),
+    NOT_A_REQUEST(Code.INVALID_ARGUMENT, "ashlar: the request is not valid for this call"),
     NOT_SERVED(Code.UNIMPLEMENTED, "ashlar: this call of etcd's API is not served"),
     ALARM_NOT_RAISED(Code.UNIMPLEMENTED, "ashlar: clients cannot raise alarms; nothing was changed"),
     ALARM_STAYS(
@@ -68,7 +69,7 @@ public enum EtcdError {
     UNKNOWN_SERVICE(Code.NOT_FOUND, "unknown service"),
     FOREIGN_PAGE(
             Code.PERMISSION_DENIED,
-            "ashlar: a web page of another origin may not use this cluster, which asks for no tokens; nothing was changed."
+            "ashlar: a web page of another origin may not use this cluster, which has no authentication; nothing was changed."
                     + " Name the origin in ASHLAR_CORS_ORIGINS to permit it"),
     WATCH_INTERRUPTED(
             Code.UNAVAILABLE,
@@ -82,13 +83,13 @@ public enum EtcdError {
             "ashlar: this cluster still has the data format of an older version; run `ashlar finalize` to use etcd's API"),
     ANSWER_TOO_LARGE(
             Code.RESOURCE_EXHAUSTED,
-            "ashlar: the answer would be too large; nothing was changed. Ask for fewer keys with a limit"),
+            "ashlar: the response would be too large; nothing was changed. Ask for fewer keys with a limit"),
     TOO_MANY_KEYS(
             Code.RESOURCE_EXHAUSTED,
-            "ashlar: one request looks at 50000 keys at most; nothing was changed. Use smaller ranges"),
+            "ashlar: one request may read or delete at most 50000 keys; nothing was changed. Use smaller ranges"),
     MESSAGE_TOO_LARGE(
             Code.RESOURCE_EXHAUSTED, "grpc: received message larger than max (2097152 bytes); nothing was changed"),
-    SNAPSHOT_BROKEN(Code.UNAVAILABLE, "ashlar: the snapshot broke off, and is not usable; ask for another one"),
+    SNAPSHOT_BROKEN(Code.UNAVAILABLE, "ashlar: the snapshot was aborted and is not usable; request another one"),
     NO_REPLICA(
             Code.UNAVAILABLE,
             "ashlar: this store has no replica of the keys, which this call needs; ask another store"),
@@ -97,7 +98,7 @@ public enum EtcdError {
             "ashlar: users and roles take 1 MiB at most, and 16 MiB in all keyspaces; nothing was changed. Grant ranges instead of single keys"),
     RESTORING(
             Code.UNAVAILABLE,
-            "ashlar: a backup is being restored; when it was interrupted, go on with `ashlar restore --resume`"),
+            "ashlar: a backup is being restored; if that was interrupted, continue with `ashlar restore --resume`"),
     COPYING(
             Code.UNAVAILABLE,
             "ashlar: this keyspace is being migrated from etcd, and opens at the cutover; nothing was changed. If"
@@ -139,7 +140,8 @@ public enum EtcdError {
             Code.RESOURCE_EXHAUSTED,
             "ashlar: the keyspace has 100,000 leases, which is the limit; revoke some, or let keys share a lease"),
     TOO_MANY_KEYSPACES(
-            Code.RESOURCE_EXHAUSTED, "ashlar: there are 5000 keyspaces already, and no more fit. Nothing was changed"),
+            Code.RESOURCE_EXHAUSTED,
+            "ashlar: there are 5000 keyspaces already, which is the limit. Nothing was changed"),
     UNREADABLE(Code.INTERNAL, "ashlar: the store cannot read its data; see its log");
 
     /** Codes of gRPC. */

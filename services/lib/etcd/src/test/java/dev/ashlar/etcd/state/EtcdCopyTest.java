@@ -152,7 +152,7 @@ class EtcdCopyTest {
         }
 
         assertThat(copied()).isEqualTo(keys(etcd, base));
-        assertThatThrownBy(() -> step(write().addKeys(second))).hasMessageContaining("not what this call takes");
+        assertThatThrownBy(() -> step(write().addKeys(second))).hasMessageContaining("not valid for this call");
     }
 
     @Test

@@ -72,7 +72,8 @@ final class BatchItem {
             case Outcome.Applied(KvResult.NotFound notFound) -> 404;
             case Outcome.Applied(KvResult.PreconditionFailed failed) -> 412;
             case Outcome.Applied(KvResult.Rejected rejected) -> rejected.code().status();
-            case Outcome.Applied(KvResult other) -> throw new IllegalStateException("an item was answered by " + other);
+            case Outcome.Applied(KvResult other) ->
+                throw new IllegalStateException("an item got the unexpected result " + other);
         };
     }
 
@@ -107,7 +108,8 @@ final class BatchItem {
             }
             case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) -> problem(out, code, detail);
             case Outcome.Failed(ApiException problem) -> problem(out, problem.code(), problem.getMessage());
-            case Outcome.Applied(KvResult other) -> throw new IllegalStateException("an item was answered by " + other);
+            case Outcome.Applied(KvResult other) ->
+                throw new IllegalStateException("an item got the unexpected result " + other);
         }
         out.append('}');
     }

@@ -80,7 +80,7 @@ public class TxnRoute {
                 case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
                     calls.fail(request, shard, new ApiException(code, detail));
                 case Outcome.Applied(KvResult other) ->
-                    throw new IllegalStateException("a transaction was answered by " + other);
+                    throw new IllegalStateException("a transaction got the unexpected result " + other);
             }
         });
     }
@@ -121,7 +121,7 @@ public class TxnRoute {
                 throw new ApiException(
                         ErrorCode.CROSS_SHARD,
                         "the keys '" + first + "' and '" + key + "' live in shards " + shard + " and " + other
-                                + ". A transaction is of one shard: give its keys one {tag}, such as {order-7}/state and"
+                                + ". A transaction is limited to one shard: give its keys one {tag}, such as {order-7}/state and"
                                 + " {order-7}/log. Nothing was changed");
             }
         }

@@ -107,7 +107,7 @@ public class ScanRoute {
             HttpMethod method = routing.request().method();
             if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
                 routing.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, DELETE");
-                throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not a method of a scan");
+                throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not supported for a scan");
             }
             handler.accept(routing);
         } catch (ApiException refused) {

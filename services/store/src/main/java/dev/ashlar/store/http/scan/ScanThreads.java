@@ -59,8 +59,8 @@ public class ScanThreads {
             } catch (IOException unreadable) {
                 throw new ApiException(
                         ErrorCode.NO_LEADER,
-                        "this replica of shard " + replica.shard() + " cannot be read; another one will answer soon: "
-                                + unreadable.getMessage(),
+                        "this replica of shard " + replica.shard()
+                                + " cannot be read; another one will take over soon: " + unreadable.getMessage(),
                         1_000);
             } catch (ApiException closed) {
                 throw closed;

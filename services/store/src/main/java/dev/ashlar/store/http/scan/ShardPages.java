@@ -207,7 +207,7 @@ public class ShardPages {
 
     private ScanPage read(int shard, KeyspaceRef keyspace, Forwarded result) {
         if (!(result instanceof Forwarded.Answered answer)) {
-            throw LeaderWait.noLeader(shard, "the store that leads it gave no answer");
+            throw LeaderWait.noLeader(shard, "its leader did not respond");
         }
         if (answer.status() == ErrorCode.TOO_MANY_REQUESTS.status()) {
             throw MemoryWait.refusal();
@@ -224,7 +224,8 @@ public class ShardPages {
         byte[] body = answer.body().getBytes();
         try {
             ScanPage page = FRAMES.equals(answer.headers().get(HttpHeaders.CONTENT_TYPE))
-                    ? KvFrames.readPage(body).orElseThrow(() -> new IllegalArgumentException("the bytes are no page"))
+                    ? KvFrames.readPage(body)
+                            .orElseThrow(() -> new IllegalArgumentException("the response is not a valid page"))
                     : json.readValue(body, ScanPageWire.class).toPage();
             String timeMs = answer.headers().get(Headers.SHARD_TIME_MS);
             return byWallClock(page, timeMs == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(timeMs)));

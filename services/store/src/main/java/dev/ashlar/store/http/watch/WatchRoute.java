@@ -90,7 +90,7 @@ public class WatchRoute {
                 .description("Watches and requests that wait for a change")
                 .register(registry);
         Gauge.builder("ashlar_watch_unsent_bytes", feed, Feed::unsentBytes)
-                .description("Bytes of events that the clients of watches have not taken yet")
+                .description("Bytes of events that the clients of watches have not received yet")
                 .register(registry);
     }
 

@@ -63,7 +63,7 @@ class BackupRestoreRecoverTest {
             underLoad(source, () -> {
                 AshlarCli.Ran backup = AshlarCli.run(urls(source), "backup", file);
                 assertThat(backup.exit()).as(backup.output()).isZero();
-                assertThat(backup.output()).contains("whole").contains("3 shards");
+                assertThat(backup.output()).contains(": complete, cluster").contains("3 shards");
             });
             assertThat(acknowledged.size()).as("the load ran meanwhile").isGreaterThan(before.size());
             assertContains(file, before);
@@ -102,7 +102,7 @@ class BackupRestoreRecoverTest {
             assertThat(AshlarCli.run(urls(target), "restore", recovered).exit()).isEqualTo(3);
             AshlarCli.Ran resumed = AshlarCli.run(urls(target), "restore", "--resume", recovered);
             assertThat(resumed.exit()).as(resumed.output()).isZero();
-            assertThat(resumed.output()).contains("restored 0 keys, " + (acknowledged.size() + 1) + " were there");
+            assertThat(resumed.output()).contains("restored 0 keys, " + (acknowledged.size() + 1) + " already existed");
         }
     }
 

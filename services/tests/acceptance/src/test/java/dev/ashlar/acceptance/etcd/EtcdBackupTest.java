@@ -49,7 +49,8 @@ class EtcdBackupTest {
 
             assertThat(AshlarCli.run(source.cluster(), "del", "own").exit()).isZero();
             Ran resumed = AshlarCli.run(source.cluster(), "restore", "--resume", file);
-            assertThat(resumed.output()).contains("restored 1 key, 1 were there", "the keyspace team has other data");
+            assertThat(resumed.output())
+                    .contains("restored 1 key, 1 already existed", "the keyspace team has other data");
             assertThat(source.get(store, "own")).as("a deleted key comes back").isEqualTo("kept");
             assertThat(AshlarCli.run(source.cluster(), "export", "--from", file, "--keyspace", "team")
                             .output())
@@ -98,7 +99,7 @@ class EtcdBackupTest {
             }
             Ran again = AshlarCli.run(target.cluster(), "restore", "--resume", file);
             assertThat(again.exit()).as(again.output()).isZero();
-            assertThat(again.output()).contains("2 were there; 3 keys of etcd's API");
+            assertThat(again.output()).contains("2 already existed; 3 keys of etcd's API");
             assertThat(target.get(store, "later")).isEqualTo("new");
         }
     }

@@ -156,7 +156,7 @@ class KeyspaceTokensTest {
                         .path("message")
                         .asText())
                 .contains(DENIED, "'team-b:2379'");
-        assertThat(message(store, "root", "team-a", "auth/disable", "{}")).contains("this cluster has tokens");
+        assertThat(message(store, "root", "team-a", "auth/disable", "{}")).contains("this cluster uses tokens");
     }
 
     private void aCallerWithoutATokenLearnsNoKeyspace(ServerProcess store) throws IOException {

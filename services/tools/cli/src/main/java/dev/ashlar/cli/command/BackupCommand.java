@@ -34,19 +34,19 @@ public final class BackupCommand implements Command {
     public Syntax syntax() {
         return new Syntax("backup", "Write all keys into a file.")
                 .description(
-                        "Every shard is taken at one revision, while the cluster goes on serving; nothing is promised"
-                                + " between shards. The file gets its name when it is whole and checked: an interrupted"
+                        "Each shard is saved at one revision while the cluster keeps serving; there is no consistency"
+                                + " between shards. The file gets its name only when it is complete and verified: an interrupted"
                                 + " backup leaves none.")
                 .argument(
                         "FILE",
                         "Must not exist; - is standard output, with --verify standard input. s3://BUCKET/KEY is an"
                                 + " object in S3; in s3://BUCKET/FOLDER/ the backup is named by its time.")
-                .flag("--verify", "Check FILE, which exists; the cluster is not asked.")
+                .flag("--verify", "Check FILE, which exists; needs no cluster.")
                 .examples(
                         "  ashlar backup ashlar-$(date +%F).backup",
                         "  ashlar backup s3://my-bucket/ashlar/               with the usual AWS_* variables",
-                        "  ashlar backup - | gzip > ashlar.backup.gz          the exit code says whether it is whole",
-                        "  ashlar backup --verify ashlar-2026-01-31.backup    only check a file that is there");
+                        "  ashlar backup - | gzip > ashlar.backup.gz          the exit code says whether it is complete",
+                        "  ashlar backup --verify ashlar-2026-01-31.backup    only verify an existing file");
     }
 
     @Override
@@ -76,7 +76,7 @@ public final class BackupCommand implements Command {
                                     keys,
                                     "etcd_keys",
                                     backup.etcdKeys() == 0 ? null : backup.etcdKeys()))
-                            : file + ": whole, cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
+                            : file + ": complete, cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
                                     + (backup.etcdKeys() == 0
                                             ? ""

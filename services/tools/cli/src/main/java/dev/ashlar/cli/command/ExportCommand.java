@@ -40,7 +40,7 @@ public final class ExportCommand implements Command {
                 .option(
                         "--from",
                         "BACKUP",
-                        "Read the keys from a backup, as `ashlar restore` names it; the cluster is not asked."
+                        "Read the keys from a backup, as `ashlar restore` names it; needs no cluster."
                                 + " A key with a lease gets the TTL of its lease.")
                 .flag("--exact", "With --from: only the key that is named PREFIX.")
                 .examples(

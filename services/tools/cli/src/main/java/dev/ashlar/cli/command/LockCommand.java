@@ -70,9 +70,9 @@ public final class LockCommand implements Command {
                 .flag("--who", "Show who holds it; the exit code is 1 when nobody does.")
                 .examples(
                         "  ashlar lock nightly --wait 10m -- ./backup.sh",
-                        "  ashlar lock deploy --owner alice --ttl 5m       hold it; again, to prolong it",
+                        "  ashlar lock deploy --owner alice --ttl 5m       hold it; again, to renew it",
                         "  ashlar lock deploy --owner alice --release",
-                        "  ashlar lock deploy --who                        who holds it, and for how long yet",
+                        "  ashlar lock deploy --who                        who holds it, and the remaining TTL",
                         "  ashlar locks                                    all that are held");
     }
 
@@ -125,7 +125,7 @@ public final class LockCommand implements Command {
                 root.output() == OutputFormat.json
                         ? held.toString()
                         : ValuePreview.printable(name)
-                                + (held.path("acquired").asBoolean() ? " acquired" : " prolonged") + ", fencing token "
+                                + (held.path("acquired").asBoolean() ? " acquired" : " renewed") + ", fencing token "
                                 + held.path("fencing_token").asLong());
         return ExitCode.OK.number();
     }

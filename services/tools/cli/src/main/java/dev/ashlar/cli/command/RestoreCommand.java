@@ -23,17 +23,17 @@ import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar restore}: a backup into an empty cluster. */
 public final class RestoreCommand implements Command {
-    private static final String RESUME = "What was restored stays; go on with --resume.";
+    private static final String RESUME = "What was restored stays; continue with --resume.";
 
     @Override
     public Syntax syntax() {
         return new Syntax("restore", "Put a backup into an empty cluster, of any size and number of shards.")
                 .description(
                         "The whole file is verified before anything is sent. A cluster that holds keys is refused, and"
-                                + " no key is ever overwritten. Values, content types and what is left of times to live"
+                                + " no key is ever overwritten. Values, content types and remaining TTLs"
                                 + " are kept. Revisions (ETags) continue above those of the backup if the cluster is"
                                 + " finalized; otherwise they start over.",
-                        "What etcdctl snapshot save has written of a keyspace other than default needs no empty cluster:"
+                        "A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
                         "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
                                 + " or prefix see `ashlar export --from`.")
@@ -96,7 +96,7 @@ public final class RestoreCommand implements Command {
     private static int report(Session session, Restore.Result result, boolean resumed) {
         long etcdKeys = result.etcdKeys();
         String text = "restored " + Counted.of(result.created(), "key")
-                + (resumed ? ", " + result.present() + " were there" : "")
+                + (resumed ? ", " + result.present() + " already existed" : "")
                 + (etcdKeys == 0 ? "" : "; " + Counted.of(etcdKeys, "key") + " of etcd's API");
         String json = JsonValue.line(JsonValue.object(
                 "restored",

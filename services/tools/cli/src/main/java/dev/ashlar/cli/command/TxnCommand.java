@@ -112,7 +112,7 @@ public final class TxnCommand implements Command {
             case "put" ->
                 key + (result.path("created").asBoolean() ? "  created" : "  replaced") + ", revision "
                         + result.path("revision").asLong();
-            case "delete" -> key + (result.path("deleted").asBoolean() ? "  deleted" : "  was not there");
+            case "delete" -> key + (result.path("deleted").asBoolean() ? "  deleted" : "  did not exist");
             default ->
                 result.path("found").asBoolean()
                         ? key + "  "
@@ -120,7 +120,7 @@ public final class TxnCommand implements Command {
                                         Base64.getDecoder()
                                                 .decode(result.path("value").asText()),
                                         StandardCharsets.UTF_8))
-                        : key + "  is not there";
+                        : key + "  does not exist";
         };
     }
 
