@@ -1,17 +1,21 @@
 package dev.ashlar.store;
 
+import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SingleThreadEventLoop;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -59,18 +63,16 @@ class VertxInternalsTest {
     }
 
     @Test
-    void theProductUsesNoOtherInternalClass() {
-        List<String> used = new ClassFileImporter()
-                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                        .withImportOption(
-                                location -> !location.contains("/etcd/proto/") && !location.contains("-tests.jar"))
-                        .importPackages("dev.ashlar")
-                        .stream()
-                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                        .map(dependency -> dependency.getTargetClass().getName())
-                        .filter(name -> name.startsWith("io.vertx.") && name.contains(".impl."))
-                        .distinct()
-                        .toList();
+    void theProductUsesNoOtherInternalClass() throws IOException {
+        Pattern internal = Pattern.compile("io\\.vertx\\.[\\w.]*\\bimpl\\.[\\w.]+");
+        Set<String> used = new TreeSet<>();
+        for (String module : List.of(".", "../coordinator", "../lib/raft", "../lib/etcd", "../lib/server")) {
+            try (Stream<Path> files = Files.walk(Path.of(module, "src/main/java"))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    internal.matcher(Files.readString(file)).results().forEach(name -> used.add(name.group()));
+                }
+            }
+        }
 
         assertThat(used)
                 .as("internal classes of Vert.x in use; add a test here for each new one")
