@@ -1168,6 +1168,41 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/compact:
+    post:
+      summary: Discard the replaced and deleted values of a keyspace
+      operationId: compactKeyspace
+      tags:
+      - cluster
+      parameters:
+      - $ref: "#/components/parameters/keyspace"
+      responses:
+        "200":
+          description: Compacted up to this revision; the space is freed in the background
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Compaction"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
   /v1/keyspaces/{name}/kv/{key}:
     parameters:
     - $ref: "#/components/parameters/keyspace"
@@ -2735,6 +2770,14 @@ components:
           type: string
         phase_reason:
           type: string
+    Compaction:
+      type: object
+      required:
+      - revision
+      properties:
+        revision:
+          type: integer
+          format: int64
     Event:
       type: object
       properties:

@@ -6,6 +6,7 @@ import { bytesOf, textOf } from './text.js';
 const FILE_BYTES_MAX = 16 << 20;
 /** A browser reads no answer before it has sent its whole request, and a store stops reading while its answers wait. */
 const REQUEST_CHARS = 64 << 10;
+const RETRY_MS = 1000;
 const REASONS_SHOWN = 20;
 const LINES_SHOWN = 10;
 const EXAMPLE = '{"key":"app/url","text":"postgres://db"}';
@@ -48,7 +49,7 @@ async function importFile(file, status, done) {
     for (let chars = 0; to < lines.length && (to === at || chars < REQUEST_CHARS); to++) chars += lines[to].text.length;
     status.textContent = `importing… ${count(created + replaced, 'key')} written`;
     try {
-      for (const answer of await send(lines.slice(at, to))) {
+      for (const answer of await sendWithinRate(lines.slice(at, to))) {
         if (answer.status === 201) created++;
         else if (answer.status < 300) replaced++;
         else failures.push([lines[at + answer.line - 1].place, answer.key ?? '', answer.detail]);
@@ -134,6 +135,27 @@ function reasons(failures) {
     [places.slice(0, LINES_SHOWN).join(', ') + (places.length > LINES_SHOWN ? ` … (${places.length})` : ''), key, reason]);
   return el('div', {}, table(['Line', 'Key', 'Reason'], rows),
     el('p', { hidden: byReason.size <= REASONS_SHOWN }, `These are the first ${REASONS_SHOWN} reasons.`));
+}
+
+/**
+ * Sends lines until none is refused for the rate of the keyspace. A line after such a refusal is sent again with it, so that the
+ * last line of a key wins. Resolves to a response for each line.
+ */
+async function sendWithinRate(lines) {
+  const settled = [];
+  while (settled.length < lines.length) {
+    const before = settled.length;
+    const responses = await send(lines.slice(before)).catch(refused => {
+      if (refused.status !== 429) throw refused;
+      return [{ status: 429 }];
+    });
+    const later = responses.findIndex(response => response.status === 429);
+    const taken = later < 0 ? responses : responses.slice(0, later);
+    settled.push(...taken.map((response, i) => ({ ...response, line: before + (response.line ?? i + 1) })));
+    if (later < 0) break;
+    await new Promise(done => setTimeout(done, RETRY_MS));
+  }
+  return settled;
 }
 
 async function send(lines) {

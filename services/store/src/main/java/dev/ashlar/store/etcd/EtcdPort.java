@@ -72,6 +72,9 @@ public class EtcdPort {
     public void open() {
         // A store without the port may lead, while a rollout has given it to others.
         join.start();
+        // The HTTP API reaches the keyspaces without the port.
+        declared.start();
+        metrics.start();
         if (config.etcdPort() == 0) {
             return;
         }
@@ -92,8 +95,6 @@ public class EtcdPort {
                     .toCompletableFuture()
                     .get(WAIT_S, TimeUnit.SECONDS));
             backends.start();
-            declared.start();
-            metrics.start();
             recorder.start();
             LOG.infof("etcd's API is on port %d", config.etcdPort());
         } catch (ExecutionException | TimeoutException failed) {

@@ -8,6 +8,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -39,7 +40,7 @@ import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Resources;
 
-/** {@code /v1/keyspaces}: lists the keyspaces, creates and deletes them, and sets their limits. Every request may be sent twice. */
+/** {@code /v1/keyspaces}: lists the keyspaces, creates, compacts and deletes them, and sets their limits. Every request may be sent twice. */
 @Path("/v1/keyspaces")
 @NonBlocking
 @Produces(MediaType.APPLICATION_JSON)
@@ -77,6 +78,9 @@ public class KeyspacesResource {
     @Schema(requiredProperties = {"name", "quota_bytes", "requests_per_s"})
     public record KeyspaceLimits(String name, long quotaBytes, int requestsPerS) {}
 
+    @RegisterForReflection
+    public record Compaction(@Schema(required = true) long revision) {}
+
     private final LeaderCalls leader;
     private final EtcdBackends backends;
     private final AccessRoute access;
@@ -100,6 +104,7 @@ public class KeyspacesResource {
     static void register(@Observes Router router, Resources resources) {
         resources.allow(router, "/v1/keyspaces", "GET, HEAD");
         resources.allow(router, "/v1/keyspaces/:name", "PUT, DELETE");
+        resources.allow(router, "/v1/keyspaces/:name/compact", "POST");
     }
 
     @GET
@@ -185,6 +190,20 @@ public class KeyspacesResource {
         return response(audit.event(
                         "keyspace_deleted", audit.actor(request), "delete keyspace " + LogLine.escape(name), applied)
                 .mapEmpty());
+    }
+
+    @POST
+    @Path("/{name}/compact")
+    @Operation(operationId = "compactKeyspace", summary = "Discard the replaced and deleted values of a keyspace")
+    @APIResponse(
+            responseCode = "200",
+            description = "Compacted up to this revision; the space is freed in the background")
+    @APIResponse(responseCode = "404", ref = "notFound")
+    @APIResponse(responseCode = "504", ref = "unknown")
+    public CompletionStage<Compaction> compact(
+            @Parameter(ref = "keyspace") @PathParam("name") String name, @Context HttpServerRequest request) {
+        QueryString.parse(request.query(), Set.of());
+        return response(backends.number(name).compose(leader::compact).map(Compaction::new));
     }
 
     private static <T> CompletionStage<T> response(Future<T> result) {

@@ -12,6 +12,7 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.ChangesRequest;
+import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -21,6 +22,7 @@ import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;
@@ -71,6 +73,22 @@ class LeaderCalls {
     /** The encoded response to a step that reads the copy of an etcd. */
     Future<byte[]> copied(int keyspace, CopyStep read) {
         return sendOwn(EtcdRoute.COPIED, keyspace, read, leading -> work.copied(leading, keyspace, read, thisStore()));
+    }
+
+    /** Compacts a keyspace at its present revision, as a client of etcd's API without a login does. Returns that revision. */
+    Future<Long> compact(int keyspace) {
+        return position(keyspace)
+                .map(status -> status.getHeader().getRevision())
+                .compose(revision -> {
+                    CompactionRequest request =
+                            CompactionRequest.newBuilder().setRevision(revision).build();
+                    return ask(keyspace, Method.COMPACT, request, thisStore())
+                            .map(revision)
+                            .recover(failed ->
+                                    failed instanceof EtcdException refused && refused.error() == EtcdError.COMPACTED
+                                            ? Future.succeededFuture(revision)
+                                            : Future.failedFuture(failed));
+                });
     }
 
     /** All keyspaces. */

@@ -4,6 +4,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.store.kv.KeyspaceRef;
 
 /** Errors of the keyspaces in the words of the HTTP API. */
 final class Problems {
@@ -22,6 +23,8 @@ final class Problems {
                     KEYSPACE_STAYS,
                     TOO_MANY_KEYSPACES -> new ApiException(ErrorCode.CONFLICT, why);
             case NOT_A_REQUEST, BAD_KEYSPACE_NAME -> new ApiException(ErrorCode.INVALID_ARGUMENT, why);
+            case USER_EMPTY -> KeyspaceRef.loginRequired();
+            case RESTORING, COPYING, JOINING, REVOKING -> KeyspaceRef.refusal(error);
             case NO_KEYSPACE -> new ApiException(ErrorCode.NOT_FOUND, why);
             case NO_LEADER -> new ApiException(ErrorCode.NO_LEADER, why, 1_000);
             case NO_SPACE -> new ApiException(ErrorCode.DISK_FULL, why);

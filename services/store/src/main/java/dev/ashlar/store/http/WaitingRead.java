@@ -35,7 +35,10 @@ final class WaitingRead {
     private final ReadOptions options;
     private Exchange exchange;
     private Runnable stopListening = () -> {};
-    private long timer;
+
+    /** No timer has a negative number, so a read whose listener was refused cancels none. */
+    private long timer = -1;
+
     private boolean parked;
     private boolean changed;
     private boolean timeIsOver;

@@ -57,7 +57,7 @@ final class KeyspaceStore implements KeyStore {
                 : Optional.of(new KvResult.Rejected(
                         ErrorCode.KEYSPACE_FULL,
                         "the keyspace has reached its quota, nothing was changed. Raise the quota, or delete keys and"
-                                + " run `etcdctl compact`"));
+                                + " run `ashlar keyspace compact`"));
     }
 
     /** {@link KeyspaceRef#check} has refused every command with a ttl. */

@@ -60,7 +60,7 @@ public final class TableStore implements KeyStore, Sequencer {
                 : Optional.of(new KvResult.Rejected(
                         ErrorCode.KEYSPACE_FULL,
                         "the keyspace default has reached its quota, nothing was changed. Raise the quota, or delete"
-                                + " keys and run `etcdctl compact`"));
+                                + " keys and run `ashlar keyspace compact default`"));
     }
 
     @Override

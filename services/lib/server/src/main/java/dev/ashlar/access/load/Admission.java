@@ -9,6 +9,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.filter.AccessFilter;
+import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Budget;
@@ -64,7 +65,7 @@ public final class Admission {
         boolean ofPeer = path.startsWith("/internal/");
         memory.begin(request.response(), ofPeer ? budget.peers() : budget.defaultAccount(), ofPeer);
         if (!counts.test(request)) {
-            boolean mayBeLarge = path.equals("/v1/history") || path.equals("/v1/locks");
+            boolean mayBeLarge = KeyspacePath.plain(path).equals("/v1/history") || path.equals("/v1/locks");
             if (mayBeLarge && !memory.account().hasRoom(Resource.RESPONSE_BYTES)) {
                 refuse(routing, MemoryWait.refusal());
             } else {

@@ -159,7 +159,7 @@ final class ApiRows {
                     "/v1/keyspaces",
                     "",
                     "200",
-                    "\"quota_bytes\":0,\"requests_per_s\":0,\"full\":false}",
+                    "\"quota_bytes\":0,\"requests_per_s\":0,\"full\":false}],\"problems\":[]}\n",
                     "Accept",
                     "text/html"),
             // Keys of a keyspace. With several shards, default has other keys than /v1/kv.
@@ -190,6 +190,9 @@ final class ApiRows {
                     "T/l=1"),
             step("POST", "/v1/keyspaces/default/locks/T/l", "{}", "400 invalid_argument", "locks"),
             step("GET", "/v1/keyspaces/default/history?key=T/own", "", "400 invalid_argument", "--rev"),
+            step("POST", "/v1/keyspaces/default/compact", "", "200", "\"revision\":"),
+            step("POST", "/v1/keyspaces/default/compact", "", "200", "\"revision\":"),
+            step("POST", "/v1/keyspaces/none/compact", "", "404 not_found", "no such keyspace"),
             step("PUT", "/v1/keyspaces/none/kv/T/own", "1", "409 conflict", "no keyspace 'none'"),
             step("PUT", "/v1/keyspaces/Team/kv/T/own", "1", "400 invalid_argument", "a-z"),
             step("GET", "/v1/nothing", "", "404 not_found", ""),

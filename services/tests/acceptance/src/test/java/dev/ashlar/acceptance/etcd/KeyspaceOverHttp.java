@@ -175,6 +175,7 @@ abstract class KeyspaceOverHttp {
                             http.send("GET", "/kv", ""),
                             http.send("GET", "/watch", ""),
                             http.send("PUT", "/kv/a", ""),
+                            http.send("POST", "/compact", ""),
                             http.send("DELETE", "/kv?all=true", ""),
                             http.send("POST", "/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"a\"}]}")))
                     .allMatch(response -> response.startsWith("403") && response.contains("login"));
@@ -193,9 +194,14 @@ abstract class KeyspaceOverHttp {
     }
 
     @Test
-    void aFullKeyspaceRefusesPutsAndADeletedOneEndsItsWatches() {
+    void aFullKeyspaceNeedsACompactionAndADeletedOneEndsItsWatches() {
         KeyspaceHttp http = create("ending", "?quota_bytes=100").getLast();
-        assertThat(http.send("PUT", "/kv/a", "x".repeat(101))).startsWith("507");
+        http.send("PUT", "/kv/a", "x".repeat(60));
+        http.send("DELETE", "/kv/a", "");
+        assertThat(http.send("PUT", "/kv/a", "x".repeat(60))).startsWith("507");
+        assertThat(http.send("POST", "/compact", "")).isEqualTo("200 {\"revision\":3}\n");
+        cluster().await("the space to be freed", () -> http.send("PUT", "/kv/a", "x".repeat(60))
+                .startsWith("201"));
 
         try (Watch watch = http.watch("")) {
             assertThat(http.send("DELETE", "", "")).startsWith("204");

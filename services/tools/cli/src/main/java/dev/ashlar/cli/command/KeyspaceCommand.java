@@ -27,12 +27,12 @@ public final class KeyspaceCommand implements Command {
 
     @Override
     public Syntax syntax() {
-        return new Syntax("keyspace", "List, create or delete the keyspaces of etcd's API.")
+        return new Syntax("keyspace", "List, create, compact or delete keyspaces.")
                 .description(
                         "Each keyspace behaves as a separate etcd. Clients select it by the first label of the host name, as"
                                 + " in http://team-a.ashlar.svc:2379. For an existing keyspace, create changes the limits"
                                 + " that are given and keeps the others.")
-                .argument("ACTION", "ls, create or delete.")
+                .argument("ACTION", "ls, create, compact or delete.")
                 .optional("NAME", "Lower-case letters, digits and '-'.")
                 .option("--quota", "SIZE", "With create: refuse writes beyond this size, such as 2GiB; 0 for no limit.")
                 .option(
@@ -42,6 +42,7 @@ public final class KeyspaceCommand implements Command {
                 .examples(
                         "  ashlar keyspace create team-a --quota 2GiB --rate 500",
                         "  ashlar keyspace ls",
+                        "  ashlar keyspace compact team-a              frees replaced and deleted values",
                         "  ashlar keyspace delete team-a               with all its keys");
     }
 
@@ -56,8 +57,10 @@ public final class KeyspaceCommand implements Command {
         switch (action) {
             case "ls" -> list(session);
             case "create" -> create(session, name, given);
+            case "compact" ->
+                change(session, "POST", PATH + "/" + Paths.encoded(name) + "/compact", name + " compacted");
             case "delete" -> change(session, "DELETE", PATH + "/" + Paths.encoded(name), name + " deleted");
-            default -> throw new CliException(ExitCode.USAGE, "'" + action + "' is not ls, create or delete");
+            default -> throw new CliException(ExitCode.USAGE, "'" + action + "' is not ls, create, compact or delete");
         }
         return ExitCode.OK.number();
     }
