@@ -106,12 +106,14 @@ public final class AdminCommands {
      * @param olderCoordinators coordinators that are not known to read this format
      */
     public CompletableFuture<AdminAnswer> finish(int format, List<String> olderCoordinators, Actor actor) {
-        ClusterState state = control.seen().state();
+        Control.Seen seen = control.seen();
+        ClusterState state = seen.state();
         Rollout.requireFinished(state, format, olderCoordinators);
         int now = state.meta().formatVersion();
         if (format <= now) {
             return CompletableFuture.completedFuture(new AdminAnswer("cluster", "data format " + now, false));
         }
+        Rollout.requireSpace(state, seen.observed());
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
                 .thenCompose(done -> recordFinalize(format, actor))
                 .thenApply(done -> new AdminAnswer("cluster", "data format " + format, true));
@@ -132,7 +134,8 @@ public final class AdminCommands {
 
     /** What {@link #finish} would do now. */
     public AdminAnswer beforeFinish(int format, List<String> olderCoordinators) {
-        ClusterState state = control.seen().state();
+        Control.Seen seen = control.seen();
+        ClusterState state = seen.state();
         int now = state.meta().formatVersion();
         if (format <= now) {
             return new AdminAnswer("cluster", "data format " + now + ", the newest one; nothing to do", false);
@@ -143,13 +146,16 @@ public final class AdminCommands {
                                 .filter(store -> store.dataFormat() < format)
                                 .map(store -> store.id().name()))
                 .toList();
-        return new AdminAnswer(
-                "cluster",
-                "data format " + now + "; "
-                        + (older.isEmpty()
-                                ? "finalize begins with format " + format + ", and there is no way back"
-                                : "format " + format + " waits for a newer version of " + String.join(", ", older)),
-                false);
+        List<String> withoutSpace = Rollout.storesWithoutSpace(state, seen.observed());
+        String next;
+        if (!older.isEmpty()) {
+            next = "format " + format + " waits for a newer version of " + String.join(", ", older);
+        } else if (!withoutSpace.isEmpty()) {
+            next = "format " + format + " needs more free disk space on " + String.join(", ", withoutSpace);
+        } else {
+            next = "finalize begins with format " + format + ", and there is no way back";
+        }
+        return new AdminAnswer("cluster", "data format " + now + "; " + next, false);
     }
 
     private static StoreRecord store(ClusterState state, String name) {

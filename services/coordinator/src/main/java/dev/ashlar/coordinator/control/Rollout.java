@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.StoreRecord;
 
@@ -38,6 +39,28 @@ public final class Rollout {
         if (state.initialized() && format > state.meta().formatVersion() && !olderCoordinators.isEmpty()) {
             throw unfinished("these coordinators are not known to read data format " + format + ": "
                     + String.join(", ", olderCoordinators));
+        }
+    }
+
+    /** The stores that report too little disk space for the migration to the next data format, by name. */
+    static List<String> storesWithoutSpace(ClusterState state, Observed observed) {
+        return state.presentStores().stream()
+                .filter(store -> observed.store(store.id()).stream()
+                        .flatMap(seen -> seen.replicas().values().stream())
+                        .anyMatch(replica -> !replica.data().migration().isEmpty()))
+                .map(store -> store.id().name())
+                .toList();
+    }
+
+    /** Throws {@code conflict} if a store would begin a migration, which cannot be undone, without the disk space for it. */
+    static void requireSpace(ClusterState state, Observed observed) {
+        List<String> stores = storesWithoutSpace(state, observed);
+        if (!stores.isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    "the migration to the new data format needs twice the size of the largest shard as free disk space,"
+                            + " and these stores have less: " + String.join(", ", stores)
+                            + ". Nothing was changed; grow their volumes first");
         }
     }
 

@@ -1,11 +1,18 @@
 package dev.ashlar.coordinator.control;
 
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.ShardFormat;
+import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.membership.StoreSeen;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
 
@@ -42,6 +49,28 @@ class RolloutTest {
     void silentCoordinatorDoesNotMatterWithoutANewFormat() {
         assertThatCode(() -> Rollout.requireFinished(old, format, List.of("coordinator-0")))
                 .doesNotThrowAnyException();
+    }
+
+    @Test
+    void aFollowerWithoutTheSpaceForTheMigrationRefusesFinalize() {
+        Observed observed = observed(Map.of(id("a"), reporting("leader", ""), id("c"), reporting("follower", "waits")));
+
+        assertThatThrownBy(() -> Rollout.requireSpace(old, observed))
+                .isInstanceOfSatisfying(ApiException.class, refusal -> assertThat(refusal.code())
+                        .isEqualTo(ErrorCode.CONFLICT))
+                .hasMessageContaining("have less: c. Nothing was changed");
+        assertThatCode(() -> Rollout.requireSpace(old, observed(Map.of(id("c"), reporting("follower", "")))))
+                .doesNotThrowAnyException();
+    }
+
+    private static Observed observed(Map<StoreId, StoreSeen> stores) {
+        return new Observed(0, stores, Map.of(), Map.of(), Map.of());
+    }
+
+    private static StoreSeen reporting(String role, String migration) {
+        ReplicaReport replica =
+                new ReplicaReport(0, 1, role, 1, 1, 9, 9, 0, 9, 1, List.of(), new ShardFormat(3, migration));
+        return new StoreSeen(1, 0, 0, StoreState.UP, Map.of(0, replica), List.of(), 0, 0);
     }
 
     private ClusterCommand upgraded(String name) {

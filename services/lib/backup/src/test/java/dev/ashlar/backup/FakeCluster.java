@@ -31,6 +31,14 @@ public final class FakeCluster implements AutoCloseable {
     public final Set<String> keyspacesInUse = ConcurrentHashMap.newKeySet();
     /** Keyspaces in which a restore of the backup has begun. */
     public final Set<String> keyspacesBegun = ConcurrentHashMap.newKeySet();
+    /** Keyspaces in which the restore of another backup has begun. */
+    public final Set<String> keyspacesOfAnother = ConcurrentHashMap.newKeySet();
+    /** Keyspaces that have data, and remember that the backup was restored there. */
+    public final Set<String> keyspacesRestored = ConcurrentHashMap.newKeySet();
+    /** Keyspaces whose first request has allowed the store to end their leases. */
+    public final Set<String> leasesEnded = ConcurrentHashMap.newKeySet();
+    /** Keyspaces that have only leases, which refuse a restore that may not end them. */
+    public final Set<String> keyspacesWithLeases = ConcurrentHashMap.newKeySet();
     /** Every request that changes something, as "batch" or "team: key lease revision". */
     public final List<String> writes = new CopyOnWriteArrayList<>();
 
@@ -44,6 +52,7 @@ public final class FakeCluster implements AutoCloseable {
 
     public volatile boolean everyOtherIsServed;
     public volatile int refusesPutsFrom = Integer.MAX_VALUE;
+    public volatile boolean failsToClose;
     public volatile int shards = 1;
     public volatile int format = 3;
 
@@ -104,10 +113,7 @@ public final class FakeCluster implements AutoCloseable {
             return problem(503, "restoring", "closed");
         }
         return switch (path) {
-            case "/v1/restore" -> {
-                isClosed = exchange.getRequestMethod().equals("PUT");
-                yield new Response(200, "");
-            }
+            case "/v1/restore" -> setClosed(exchange.getRequestMethod().equals("PUT"));
             case "/v1/kv" -> page(query);
             case "/v1/cluster" ->
                 new Response(
@@ -121,6 +127,17 @@ public final class FakeCluster implements AutoCloseable {
                         ? keyspace(path.split("/", -1), query, sent)
                         : key(exchange, path.substring("/v1/kv/".length()), sent);
         };
+    }
+
+    private Response setClosed(boolean closes) {
+        if (closes && failsToClose) {
+            return problem(500, "internal", "failed");
+        }
+        if (!closes && isClosed && keyspacesOfAnother.contains("default")) {
+            return problem(409, "conflict", "the keyspace default is being restored");
+        }
+        isClosed = closes;
+        return new Response(200, "");
     }
 
     /** One key a page, so that a client has to follow the cursor. */
@@ -184,11 +201,23 @@ public final class FakeCluster implements AutoCloseable {
         if (notFinalized.getAndDecrement() > 0) {
             return problem(409, "conflict", "finalize first");
         }
-        if (keyspacesInUse.contains(name) || (keyspacesBegun.contains(name) && query.contains("backup=none"))) {
+        boolean isOfNoBackup = query.contains("backup=none");
+        boolean endsLeases = query.contains("end_leases=true");
+        if (keyspacesOfAnother.contains(name) || (isOfNoBackup && keyspacesBegun.contains(name))) {
+            return problem(
+                    409, "conflict", "the keyspace has other data" + (format >= 4 ? ", of an unfinished restore" : ""));
+        }
+        if (keyspacesInUse.contains(name)
+                || (isOfNoBackup && keyspacesRestored.contains(name))
+                || (!endsLeases && keyspacesWithLeases.contains(name))) {
             return problem(409, "conflict", "the keyspace has other data");
         }
         if (query.contains("check=true")) {
             return new Response(204, "");
+        }
+        if (endsLeases) {
+            leasesEnded.add(name);
+            keyspacesWithLeases.remove(name);
         }
         StringJoiner rows = new StringJoiner(" ", name + ": ", "").setEmptyValue(name + ": begin");
         for (ByteBuffer left = ByteBuffer.wrap(sent); left.hasRemaining(); ) {

@@ -17,6 +17,7 @@ final class Problems {
             case NOT_FINALIZED,
                     NO_KEY_TABLE,
                     HAS_KEYS,
+                    OTHER_RESTORE,
                     COPY_BEHIND,
                     COPY_DIFFERS,
                     TOO_MANY_USERS,

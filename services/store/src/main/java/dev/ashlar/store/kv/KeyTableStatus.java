@@ -37,9 +37,9 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
             return new ShardFormat(
                     FORMAT - 1, row.get().getKeysMoved() + " of " + row.get().getKeysTotal() + " keys moved");
         }
-        return finalized < FORMAT
-                ? new ShardFormat(finalized, "")
-                : new ShardFormat(FORMAT - 1, obstacle.isEmpty() ? "about to begin" : "waits: " + obstacle);
+        String withoutObstacle = finalized < FORMAT ? "" : "about to begin";
+        return new ShardFormat(
+                Math.min(finalized, FORMAT - 1), obstacle.isEmpty() ? withoutObstacle : "waits: " + obstacle);
     }
 
     /** Whether a restore has closed the keys to clients. */

@@ -145,13 +145,23 @@ final class ShardKeys {
         }
     }
 
-    /** Closes the keys to clients, or opens them. */
-    KvResult setClosed(boolean isClosed) {
+    /**
+     * Closes the keys to clients, or opens them. They stay closed until the restore of {@code default} has ended, since leases
+     * and users come last in a backup.
+     */
+    KvResult setClosed(boolean isClosed) throws IOException {
         if (isBeingCopied()) {
             return new KvResult.Rejected(
                     ErrorCode.CONFLICT,
                     "an etcd is being migrated into the keyspace default; nothing was changed. Finish that with"
                             + " `ashlar migrate`, or discard it with `ashlar migrate --abort`");
+        }
+        if (!isClosed && status().isClosed() && isDefaultBeingRestored()) {
+            return new KvResult.Rejected(
+                    ErrorCode.CONFLICT,
+                    "the keyspace default has only a part of a backup, so the keys stay closed; nothing was changed."
+                            + " Finish that restore with `ashlar restore --resume` and the same backup, or begin again"
+                            + " with a new cluster");
         }
         if (status().isComplete()) {
             set(row.orElseThrow().toBuilder().setClosed(isClosed).build());
@@ -162,6 +172,11 @@ final class ShardKeys {
                             + " migration");
         }
         return new KvResult.Raised(log.revision());
+    }
+
+    private boolean isDefaultBeingRestored() throws IOException {
+        KeyspaceCounters counters = Keyspace.counters(rows, Keyspaces.DEFAULT);
+        return counters.getRestoring() && !counters.hasCopy();
     }
 
     /** Returns why a command may not run now. */

@@ -24,6 +24,7 @@ import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.kv.MigrationSpace;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.ExpiryLoop;
 import dev.ashlar.store.replica.Replica;
@@ -34,11 +35,15 @@ import dev.ashlar.store.replica.RoundResults;
  * Driver of the migration to data format 4, in the shards that this store leads. It begins once the cluster is finalized, and
  * proposes one bounded step at a time. The progress is a row of the shard, so the next leader continues where this one stopped.
  * A new shard has no keys, and needs one step.
+ *
+ * <p>Until the cluster is finalized, every replica reports whether it lacks the disk space, and the coordinators then refuse to
+ * finalize. The leader checks its own space again before the first step.
  */
 @Singleton
 class MigrationLoop {
     private static final Logger LOG = Logger.getLogger(MigrationLoop.class);
     private static final long INTERVAL_MS = 100;
+    private static final long SPACE_INTERVAL_MS = 1_000;
 
     private final Replicas replicas;
     private final ClusterMap map;
@@ -57,6 +62,7 @@ class MigrationLoop {
 
     void start(@Observes StartupEvent started) {
         var unused = timer.scheduleWithFixedDelay(this::run, INTERVAL_MS, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        var unusedToo = timer.scheduleWithFixedDelay(this::reportSpace, 0, SPACE_INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
     @PreDestroy
@@ -74,6 +80,20 @@ class MigrationLoop {
                 }
             } catch (IOException | RuntimeException failed) {
                 hold(replica, String.valueOf(failed.getMessage()));
+            }
+        }
+    }
+
+    private void reportSpace() {
+        if (replicas.format() >= KeyTableStatus.FORMAT || map.shards() == 0) {
+            return;
+        }
+        for (Replica replica : replicas.all()) {
+            try {
+                shortage(replica)
+                        .ifPresentOrElse(why -> hold(replica, why), () -> replicas.holdMigration(replica.shard(), ""));
+            } catch (IOException | RuntimeException failed) {
+                LOG.debugf(failed, "shard %d: the free space was not checked", replica.shard());
             }
         }
     }
@@ -122,14 +142,11 @@ class MigrationLoop {
         if (shared.filter(VisibleKeyspaces.Seen::isBeingRestored).isPresent()) {
             return Optional.of("a backup is being restored; if that was interrupted, run `ashlar restore --resume`");
         }
-        // The old rows are freed only by later compactions. The values of a mirror stay where they are.
-        long copiedBytes = shared.filter(VisibleKeyspaces.Seen::isJoined).isPresent()
-                ? 0
-                : 2 * replica.kv().fileBytes();
-        return copiedBytes == 0 || FreeSpace.of(dataDir) >= copiedBytes + freeBytesMin
-                ? Optional.empty()
-                : Optional.of("it needs twice the size of the shard as free disk space. Nothing was changed; grow the"
-                        + " volumes of all stores");
+        return shortage(replica);
+    }
+
+    private Optional<String> shortage(Replica replica) throws IOException {
+        return MigrationSpace.shortage(replica.kv(), map.shards() == 1, FreeSpace.of(dataDir) - freeBytesMin);
     }
 
     private void hold(Replica replica, String reason) {

@@ -10,6 +10,8 @@ import com.google.protobuf.ByteString;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -19,6 +21,9 @@ import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.proto.SavedKey;
+import dev.ashlar.etcd.proto.SavedLease;
+import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.backup.ShardExport;
 
@@ -62,6 +67,63 @@ class ShardKeysTest {
 
         assertThat(kv.shard.scan(ALL, 1 << 20).items()).extracting(Item::key).containsExactly("a");
         assertThat(kv.value("a")).isEqualTo("saved");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARED_TABLE", "OWN_TABLE"})
+    void theKeysDoNotOpenWhileDefaultIsBeingRestored(KvFixture.Rules rules) throws IOException {
+        try (KvFixture shard = new KvFixture(rules)) {
+            shard.etcd(restoration());
+            shard.one(CLOSE);
+
+            assertThat(shard.one(OPEN)).isInstanceOfSatisfying(KvResult.Rejected.class, refused -> {
+                assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT);
+                assertThat(refused.detail()).contains("--resume");
+            });
+            assertThat(shard.shard.keyTable().isClosed()).isTrue();
+
+            shard.etcd(restoration(SavedRow.newBuilder().setRevision(2)));
+            shard.one(OPEN);
+
+            assertThat(shard.shard.keyTable().isClosed()).isFalse();
+        }
+    }
+
+    @Test
+    void aLeasedKeyHasItsLeaseAfterTheSecondRestoreOfItsBackup() throws IOException {
+        restoreLeasedKey();
+        kv.one(KvFixture.delete("leader"));
+
+        restoreLeasedKey();
+
+        assertThat(kv.value("leader")).isEqualTo("n1");
+        assertThat(kv.shard.get("leader").orElseThrow().expiresAtMs()).isEqualTo(kv.nowMs + 9_000);
+    }
+
+    private void restoreLeasedKey() throws IOException {
+        KeyValue.Builder key = KeyValue.newBuilder()
+                .setKey(ByteString.copyFromUtf8("leader"))
+                .setValue(ByteString.copyFromUtf8("n1"))
+                .setCreateRevision(2)
+                .setModRevision(2)
+                .setVersion(1)
+                .setLease(7);
+        kv.etcd(restoration());
+        kv.one(CLOSE);
+        kv.one(KvFixture.put("leader", "n1", Precondition.RESTORED, 0));
+        kv.etcd(restoration(
+                SavedRow.newBuilder().setKey(SavedKey.newBuilder().setKv(key)),
+                SavedRow.newBuilder().setLease(SavedLease.newBuilder().setId(7).setTtlS(9)),
+                SavedRow.newBuilder().setRevision(2)));
+        kv.one(OPEN);
+    }
+
+    private static KeyspaceCommand.Builder restoration(SavedRow.Builder... rows) {
+        Restoration.Builder part = Restoration.newBuilder().setBackup("one").setEndsLeases(rows.length == 0);
+        for (SavedRow.Builder row : rows) {
+            part.addRows(row);
+        }
+        return KeyspaceCommand.newBuilder().setRestoration(part);
     }
 
     @Test

@@ -105,7 +105,10 @@ final class RestoreJob {
         restore.skip(Contents.RESTORE_MARK);
         awaitAcceptance(restore);
         restore.begin();
-        if (!resumes) {
+        if (resumes) {
+            // The earlier attempt may have ended between its mark and the closing of the keys.
+            restore.closeKeys();
+        } else {
             writeMark(BEGUN + chosen.file().getFileName());
         }
         Restore.Result result = restore.write(Progress.inLog(System.out, "restore"));

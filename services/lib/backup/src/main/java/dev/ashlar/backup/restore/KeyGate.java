@@ -20,11 +20,15 @@ public final class KeyGate {
 
     /** Returns false if the cluster cannot close its keys. */
     public static boolean close(ApiClient stores) throws InterruptedException {
-        return send(stores, "PUT");
+        return send(stores, "PUT").ok();
     }
 
+    /** Fails if the cluster keeps its keys closed, as for the restore of another backup. */
     public static void open(ApiClient stores) throws InterruptedException {
-        var unused = send(stores, "DELETE");
+        Answer response = send(stores, "DELETE");
+        if (response.status() == 409 && isClosed(stores)) {
+            throw Problem.of(response);
+        }
     }
 
     /** The read of a key that passes while the keys are closed. */
@@ -32,17 +36,18 @@ public final class KeyGate {
         return new Call("GET", path, Map.of(HEADER, "true"), Optional.empty());
     }
 
-    /** Whether a request was refused because the keys are closed. */
-    static boolean isClosed(Answer response) {
+    /** Whether a restore has closed the keys, and has not opened them again. */
+    static boolean isClosed(ApiClient stores) throws InterruptedException {
+        Answer response = stores.send(Call.get("/v1/kv?keys_only=true&limit=1"));
         return response.status() == 503 && Problem.of(response).code().equals("restoring");
     }
 
     /** Release 0.1.0 does not know the route, and a cluster that is not finalized refuses it. */
-    private static boolean send(ApiClient stores, String method) throws InterruptedException {
+    private static Answer send(ApiClient stores, String method) throws InterruptedException {
         Answer response = stores.send(new Call(method, "/v1/restore", Map.of(), Optional.empty()));
         if (!response.ok() && response.status() != 404 && response.status() != 409) {
             throw Problem.of(response);
         }
-        return response.ok();
+        return response;
     }
 }

@@ -26,8 +26,16 @@ final class KeyspaceWriter {
     /** Stores refuse a keyspace that is in use with the code of a cluster that is not finalized, and these words. */
     private static final String IN_USE = "has other data";
 
+    /** From data format 4 on, that refusal has these words if the data is that of a restore which has not ended. */
+    private static final String UNFINISHED = "unfinished restore";
+
     /** What a cluster says to the restore of a keyspace. */
     sealed interface Check {
+        /** Whether the keyspace is closed by the restore of a backup other than the one that was asked about. */
+        default boolean isOfUnfinishedRestore() {
+            return this instanceof InUse(String why) && why.contains(UNFINISHED);
+        }
+
         record Accepted() implements Check {}
 
         /** The keyspace does not exist, and {@link KeyspaceWriter#begin} creates it. */
@@ -75,13 +83,20 @@ final class KeyspaceWriter {
         return why.contains(IN_USE) ? new Check.InUse(why) : new Check.NotYet(why);
     }
 
-    /** Creates the keyspace if it is missing, and closes it to clients. */
-    void begin() throws InterruptedException {
+    /**
+     * Creates the keyspace if it is missing, and closes it to clients.
+     *
+     * @param resumes whether the keyspace may have this backup already. Its leases are then its clients', and stay
+     */
+    void begin(boolean resumes) throws InterruptedException {
         if (limits.isPresent()) {
             String path =
                     "/v1/keyspaces/" + name + "?quota_bytes=" + limits.get().keyspaceQuotaBytes() + "&requests_per_s="
                             + limits.get().keyspaceRequestsPerS();
             stores.ask(new Call("PUT", path, Map.of(), Optional.empty()));
+        }
+        if (resumes && stores.send(post(backup, new byte[0])).ok()) {
+            return;
         }
         Answer response = sendFirst(backup);
         if (!response.ok()) {

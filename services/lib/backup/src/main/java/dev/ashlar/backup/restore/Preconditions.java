@@ -23,7 +23,7 @@ final class Preconditions {
     private Preconditions() {}
 
     static void requireNoKeys(ApiClient stores) throws InterruptedException {
-        if (areKeysClosed(stores)) {
+        if (KeyGate.isClosed(stores)) {
             throw new RefusedException("another restore is running, or was interrupted; nothing was changed. Finish an"
                     + " interrupted one with `ashlar restore --resume`.");
         }
@@ -33,11 +33,6 @@ final class Preconditions {
                     + ", for example); nothing was changed. Restore into an empty cluster, or write the keys"
                     + " that are missing with `ashlar restore --resume`.");
         }
-    }
-
-    /** Whether a restore has closed the keys of {@code /v1/kv}, and has not opened them again. */
-    static boolean areKeysClosed(ApiClient stores) throws InterruptedException {
-        return KeyGate.isClosed(stores.send(Call.get("/v1/kv?keys_only=true&limit=1")));
     }
 
     /** Whether the keys of {@code /v1/kv} are those of the keyspace {@code default}, in data format 4 or later. */

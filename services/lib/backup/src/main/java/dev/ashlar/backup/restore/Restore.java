@@ -90,11 +90,16 @@ public final class Restore {
             Preconditions.requireNoKeys(stores);
         }
         boolean separates = Preconditions.requireFittingShards(stores, file, backup, options.separatesApis());
-        boolean isRunning =
-                options.resumes() && isOfWholeCluster() && !Preconditions.areKeysClosed(stores) && isRunning();
+        boolean resumesCluster = options.resumes() && isOfWholeCluster();
+        boolean isClosed = resumesCluster && KeyGate.isClosed(stores);
+        if (isClosed && writer(Contents.DEFAULT, Optional.empty()).check(true).isOfUnfinishedRestore()) {
+            throw new RefusedException("the interrupted restore is that of another backup; nothing was changed. Resume"
+                    + " with that backup, or restore this one into a new cluster.");
+        }
+        boolean isRunning = resumesCluster && !isClosed && isRunning();
         for (var entry : writers().entrySet()) {
             String name = entry.getKey();
-            switch (entry.getValue().check(isOfWholeCluster() || options.resumes())) {
+            switch (check(entry.getValue())) {
                 // A keyspace that only this backup may continue has a part of it, and is closed until it has the rest.
                 case Check.Accepted _
                 when isRunning && entry.getValue().check(false) instanceof Check.Accepted ->
@@ -126,6 +131,15 @@ public final class Restore {
     }
 
     /**
+     * A keyspace in which this backup was restored before ignores its rows, so a new restore needs an empty keyspace. An attempt
+     * that ended between {@link #begin} and {@link #write} may have closed it.
+     */
+    private Check check(KeyspaceWriter keyspace) throws InterruptedException {
+        Check check = keyspace.check(options.resumes());
+        return !options.resumes() && isOfWholeCluster() && check.isOfUnfinishedRestore() ? keyspace.check(true) : check;
+    }
+
+    /**
      * Clients of etcd's API would see the keys of {@code /v1/kv} arrive, so {@code default} is closed even for a backup without
      * keyspaces. A resumed restore has only to open it again.
      */
@@ -140,17 +154,24 @@ public final class Restore {
     /** The first writes. After them clients of etcd's API are refused until {@link #write} ends. */
     public void begin() throws InterruptedException {
         for (KeyspaceWriter keyspace : keyspaces.values()) {
-            keyspace.begin();
+            keyspace.begin(options.resumes());
         }
         if (isOfWholeCluster() && !options.resumes()) {
             raiseRevisions();
         }
     }
 
-    /** Writes all keys, and opens them to clients. A resumed restore closes nothing: the cluster may be in use. */
-    public Result write(Progress progress) throws IOException, InterruptedException {
-        if (isOfWholeCluster() && !options.resumes() && !KeyGate.close(stores)) {
+    /** Closes {@code /v1/kv} to clients until {@link #write} ends. */
+    public void closeKeys() throws InterruptedException {
+        if (isOfWholeCluster() && !KeyGate.close(stores)) {
             notes.accept("the cluster does not have data format 4, so clients of /v1/kv see the keys as they arrive");
+        }
+    }
+
+    /** Writes all keys, and opens them to clients. A resumed restore does not close them: the cluster may be in use. */
+    public Result write(Progress progress) throws IOException, InterruptedException {
+        if (!options.resumes()) {
+            closeKeys();
         }
         try (KeyWriter keys = new KeyWriter(stores, options.timeout(), progress)) {
             // A row of default adds etcd's revisions and lease to a shared key, so the keys of /v1/kv come first.

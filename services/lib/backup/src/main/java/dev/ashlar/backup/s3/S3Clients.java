@@ -20,6 +20,7 @@ import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Tls;
@@ -27,6 +28,7 @@ import dev.ashlar.client.http.Tls;
 /** Builds a client of the AWS SDK from environment variables. */
 final class S3Clients {
     private static final int ATTEMPTS = 6;
+    private static final int TEMPORARY_REDIRECT = 307;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private S3Clients() {}
@@ -46,10 +48,16 @@ final class S3Clients {
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .overrideConfiguration(all -> all.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
                         .maxAttempts(ATTEMPTS)
+                        .retryOnException(S3Clients::isTemporaryRedirect)
                         .build()));
         return server.isPresent()
                 ? client.endpointOverride(server.get()).forcePathStyle(true).build()
                 : client.crossRegionAccessEnabled(true).build();
+    }
+
+    /** S3 responds so while the address of a new bucket spreads. The SDK follows it only to another region of Amazon's. */
+    private static boolean isTemporaryRedirect(Throwable failure) {
+        return failure instanceof S3Exception refused && refused.statusCode() == TEMPORARY_REDIRECT;
     }
 
     private static Optional<URI> server(Map<String, String> environment) throws IOException {

@@ -151,6 +151,19 @@ class RestoreJobTest {
         assertThat(keys).containsEntry("c", "3").containsEntry(Contents.RESTORE_MARK, "done ashlar-2.backup, 3 keys");
     }
 
+    @Test
+    void theNextAttemptClosesTheKeysIfTheFirstOneHasOnlyWrittenItsMark() {
+        store.failsToClose = true;
+        assertThat(run(directory)).isEqualTo(1);
+        assertThat(keys).containsOnlyKeys(Contents.RESTORE_MARK);
+        store.failsToClose = false;
+
+        assertThat(run(directory)).isZero();
+
+        assertThat(store.writesWhileClosed).containsExactly("batch");
+        assertThat(store.isClosed).isFalse();
+    }
+
     /** Regression: a backup made during an interrupted restore prevented that restore from continuing. */
     @Test
     void interruptedRestoreContinuesWithItsFile() throws IOException {

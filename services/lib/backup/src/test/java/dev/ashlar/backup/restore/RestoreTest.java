@@ -249,6 +249,68 @@ class RestoreTest {
         assertThat(cluster.writesWhileClosed).isEmpty();
     }
 
+    /** The store would ignore the rows, and {@code /v1/kv} would write the leased key without its lease. */
+    @Test
+    void aKeyspaceThatStillHasDataOfTheSameBackupRefusesASecondRestore() {
+        cluster.keyspacesRestored.add("default");
+
+        assertThatThrownBy(() -> restore(backup(SHARED), PLAIN))
+                .isInstanceOf(RefusedException.class)
+                .hasMessageContaining("has other data");
+
+        assertThat(cluster.writes).isEmpty();
+    }
+
+    @Test
+    void aRestoreThatHasOnlyClosedItsKeyspacesBeginsAgain() throws Exception {
+        cluster.format = 4;
+        cluster.keyspacesBegun.add("default");
+
+        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of()));
+    }
+
+    /** A keyspace that the restore has finished may have nothing but the leases of its clients. */
+    @Test
+    void aResumeEndsLeasesOnlyWhereTheRestoreHasNotBegun() throws Exception {
+        cluster.keyspacesBegun.add("default");
+        cluster.keyspacesWithLeases.add("early");
+
+        restore(
+                backup(
+                        revisionRow(2),
+                        BackupItem.keyspace("finished", 0, 0),
+                        revisionRow(2),
+                        BackupItem.keyspace("early", 0, 0),
+                        revisionRow(2)),
+                RESUME);
+
+        assertThat(cluster.leasesEnded).containsExactly("early");
+    }
+
+    @Test
+    void anUnfinishedRestoreIsNotResumedWithAnotherBackup() throws Exception {
+        cluster.format = 4;
+        cluster.isClosed = true;
+        cluster.keyspacesOfAnother.add("default");
+
+        for (byte[] backup : List.of(backup(SHARED), backup(item("a", "1")))) {
+            assertThatThrownBy(() -> restore(backup, RESUME))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("another backup");
+        }
+
+        assertThat(cluster.writes).isEmpty();
+    }
+
+    @Test
+    void keysThatStayClosedAreNoSuccess() {
+        cluster.format = 4;
+        cluster.keyspacesOfAnother.add("default");
+
+        assertThatThrownBy(() -> restore(backup(item("a", "1")), PLAIN))
+                .hasMessageContaining("default is being restored");
+    }
+
     private Restore.Result restore(byte[] backup, Restore.Options options) throws IOException, InterruptedException {
         Path file = Files.write(directory.resolve("a.backup"), backup);
         try (ApiClient stores = ApiClient.patient(

@@ -53,6 +53,7 @@ class BucketTest {
     @CsvSource({
         "part, 400, RequestTimeout",
         "part, 429, TooManyRequests",
+        "part, 307, TemporaryRedirect",
         "complete, 200, InternalError",
         "create, 503, SlowDown"
     })

@@ -124,6 +124,10 @@ public enum EtcdError {
     HAS_KEYS(
             Code.FAILED_PRECONDITION,
             "ashlar: the keyspace has other data, which stays as it is; delete the keyspace, or restore into a new cluster"),
+    OTHER_RESTORE(
+            Code.FAILED_PRECONDITION,
+            "ashlar: the keyspace has other data, of an unfinished restore of another backup; finish that with"
+                    + " `ashlar restore --resume`, delete the keyspace, or restore into a new cluster"),
     NO_KEYSPACE(
             Code.NOT_FOUND,
             "ashlar: there is no such keyspace. Clients choose one by the first part of the host name, and"

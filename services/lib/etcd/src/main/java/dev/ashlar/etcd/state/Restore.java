@@ -61,17 +61,7 @@ final class Restore {
         if (saved.stream().anyMatch(row -> row.getRowCase() == SavedRow.RowCase.ROW_NOT_SET)) {
             throw EtcdError.NOT_A_REQUEST.exception();
         }
-        KeyspaceCounters found = keyspace.counters;
-        if (part.getBackup().isEmpty() || !part.getBackup().equals(found.getBackup())) {
-            boolean keepsLeases = !part.getEndsLeases() && keyspace.leaseCount(1) > 0;
-            if (found.getRestoring() || keepsLeases || !auth.equals(AuthRow.getDefaultInstance())) {
-                throw EtcdError.HAS_KEYS.exception();
-            }
-            EarlyClients early = EarlyClients.of(keyspace).orElseThrow(EtcdError.HAS_KEYS::exception);
-            if (!part.getOnlyCheck()) {
-                early.beginRestore(sequencer);
-            }
-        }
+        beginUnlessContinued(part, auth);
         KeyspaceCounters counters = keyspace.counters;
         if (part.getOnlyCheck() || !counters.getRestoring()) {
             return counters;
@@ -95,6 +85,30 @@ final class Restore {
                 .setBytes(bytes)
                 .setUsed(counters.getUsed() || saved.stream().anyMatch(SavedRow::hasKey))
                 .build();
+    }
+
+    /**
+     * After a restore has ended, rows of its backup are repetitions and change nothing. A part without rows begins the restore
+     * again if the keyspace has been emptied since.
+     */
+    private void beginUnlessContinued(Restoration part, AuthRow auth) throws IOException {
+        boolean isSameBackup = !part.getBackup().isEmpty() && part.getBackup().equals(keyspace.counters.getBackup());
+        if (isSameBackup && (keyspace.isBeingRestored() || part.getRowsCount() > 0)) {
+            return;
+        }
+        if (keyspace.isBeingRestored()) {
+            throw (keyspace.isBeingCopied() ? EtcdError.HAS_KEYS : EtcdError.OTHER_RESTORE).exception();
+        }
+        boolean keepsLeases = !part.getEndsLeases() && keyspace.leaseCount(1) > 0;
+        Optional<EarlyClients> early = keepsLeases || !auth.equals(AuthRow.getDefaultInstance())
+                ? Optional.empty()
+                : EarlyClients.of(keyspace);
+        if (early.isEmpty() && !isSameBackup) {
+            throw EtcdError.HAS_KEYS.exception();
+        }
+        if (early.isPresent() && !part.getOnlyCheck()) {
+            early.get().beginRestore(sequencer);
+        }
     }
 
     /** Returns how much larger the changes are then: a part may come twice. */

@@ -248,6 +248,72 @@ class BackupsTest {
     }
 
     @Test
+    void anEmptiedKeyspaceTakesTheSameBackupAgain() throws IOException {
+        apply(saved, grant(), 1);
+        apply(saved, KeyspaceCommand.newBuilder().setPut(put("leader", "n1", LEASE)), 1);
+        restoreWhole(true);
+        apply(
+                restored,
+                KeyspaceCommand.newBuilder()
+                        .setDeleteRange(
+                                DeleteRangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO)),
+                1);
+        long reached = restored.revision();
+
+        restoreWhole(true);
+
+        assertThat(all(restored).getKvsList()).isEqualTo(all(saved).getKvsList());
+        assertThat(restored.revision()).isGreaterThan(reached);
+        assertThat(restored.dueLeases(0, 10_001, 9)).hasSize(1);
+    }
+
+    /** As from {@code --resume}, and from the command line of release 0.1.0. */
+    @Test
+    void aFinishedRestoreIsNotRepeatedOverLeasesThatItMayNotEnd() throws IOException {
+        apply(saved, grant(), 1);
+        restoreWhole(false);
+        apply(restored, KeyspaceCommand.newBuilder().setPut(put("leader", "n2", LEASE)), 1);
+        RangeResponse before = all(restored);
+
+        restoreWhole(false);
+
+        assertThat(all(restored)).isEqualTo(before);
+    }
+
+    /** The command line tells the two apart by these words. */
+    @Test
+    void aRefusalSaysWhetherAnotherRestoreIsUnfinished() throws IOException {
+        fill();
+        KeyspaceCommand.Builder check = KeyspaceCommand.newBuilder()
+                .setRestoration(Restoration.newBuilder().setBackup("two").setOnlyCheck(true));
+        restore(restored, List.of(), 1);
+
+        assertThatThrownBy(() -> apply(restored, check, 1))
+                .hasMessageContainingAll("has other data", "unfinished restore");
+        assertThatThrownBy(() -> apply(saved, check, 1))
+                .hasMessageContaining("has other data")
+                .hasMessageNotContaining("unfinished restore");
+    }
+
+    private static KeyspaceCommand.Builder grant() {
+        return KeyspaceCommand.newBuilder()
+                .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(10));
+    }
+
+    /** Sends a first part without rows, and then all rows. */
+    private void restoreWhole(boolean endsLeases) throws IOException {
+        apply(
+                restored,
+                KeyspaceCommand.newBuilder()
+                        .setRestoration(
+                                Restoration.newBuilder().setBackup("one").setEndsLeases(endsLeases)),
+                1);
+        for (List<SavedRow> part : parts(saved)) {
+            restore(restored, part, 1);
+        }
+    }
+
+    @Test
     void usersAreDataToo() throws IOException {
         apply(
                 restored,

@@ -57,7 +57,7 @@ public class RestoreStepsRoute {
         KvCommand.Raise raise = new KvCommand.Raise(query.number("above", 0, Limits.RAISED_REVISION_MAX, -1));
         requireFormat(KvCommand.Raise.FORMAT, "revisions can be raised");
         Actor actor = audit.actor(request);
-        submitToAll(request, raise, () -> {
+        submit(request, calls.shards(map), raise, () -> {
             audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
             calls.json(request, 200, "{\"above\":" + raise.revision() + "}\n");
         });
@@ -68,13 +68,17 @@ public class RestoreStepsRoute {
         boolean isClosed = request.method().equals(HttpMethod.PUT);
         requireFormat(KeyTableStatus.FORMAT, "keys can be closed and opened");
         Actor actor = audit.actor(request);
-        submitToAll(request, new KvCommand.Closing(isClosed), () -> {
+        KvCommand closing = new KvCommand.Closing(isClosed);
+        int shards = calls.shards(map);
+        Runnable respond = () -> {
             audit.event(
                     isClosed ? "keys_closed" : "keys_opened",
                     actor,
                     (isClosed ? "close" : "open") + " the keys of /v1/kv to clients");
             calls.json(request, 200, "{\"closed\":" + isClosed + "}\n");
-        });
+        };
+        // Shard 0 has the keyspaces and may refuse, so it goes first: no other shard has changed then.
+        submit(request, 1, closing, shards == 1 ? respond : () -> submit(request, shards, closing, respond));
     }
 
     private void requireFormat(int format, String what) {
@@ -85,9 +89,10 @@ public class RestoreStepsRoute {
         }
     }
 
-    private void submitToAll(HttpServerRequest request, KvCommand command, Runnable applied) {
+    /** Submits a command to the first {@code shards} shards. */
+    private void submit(HttpServerRequest request, int shards, KvCommand command, Runnable applied) {
         commands.submitToAll(
-                calls.shards(map),
+                shards,
                 CommandCall.of(command),
                 outcomes -> calls.guarded(request, () -> {
                     outcomes.forEach(outcome -> {
