@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +172,24 @@ class BackupPipesTest {
     }
 
     @Test
+    void aKeyOfANamedKeyspaceGoesBackThroughImport() throws Exception {
+        // A SavedRow with the key "k" and the value "v".
+        BackupItem row = BackupItem.ofKeyspace(HexFormat.of().parseHex("0a080a060a016b2a0176"));
+        byte[] backup = backup(BackupItem.keyspace("team", 0, 0), row);
+        store.answers(200, "{\"items\":[{\"status\":201,\"key\":\"k\",\"revision\":2}],\"failed\":0}");
+
+        assertThat(ashlar(backup, "-k", "team", "export", "--from", "-")).isZero();
+        assertThat(ashlar(out.toByteArray(), "-k", "team", "import", "-", "--if-absent"))
+                .as(err.toString(StandardCharsets.UTF_8))
+                .isZero();
+
+        assertThat(store.asked).singleElement().satisfies(batch -> {
+            assertThat(batch.uri()).isEqualTo("/v1/keyspaces/team/batch");
+            assertThat(batch.body()).contains("\"key\":\"k\"", "\"absent\":true");
+        });
+    }
+
+    @Test
     void aCutBackupExportsNoKey() throws Exception {
         byte[] backup = backup("a");
 
@@ -202,11 +221,17 @@ class BackupPipesTest {
     }
 
     private static byte[] backup(String key, byte[] value) throws IOException {
+        return backup(new BackupItem(key, value, "text/plain", 7, 7, 0));
+    }
+
+    private static byte[] backup(BackupItem... items) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(bytes, new BackupHeader("c-1", 1, "0.1.0", 1));
         writer.shard(to -> {
             ShardSection section = ShardSection.begin(to, 0, 7);
-            section.add(new BackupItem(key, value, "text/plain", 7, 7, 0));
+            for (BackupItem item : items) {
+                section.add(item);
+            }
             return section.end();
         });
         writer.finish();
