@@ -1,19 +1,51 @@
 package dev.ashlar.node.api;
 
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.ext.Provider;
 import jakarta.ws.rs.ext.WriterInterceptor;
 import jakarta.ws.rs.ext.WriterInterceptorContext;
 
-/** Line break behind the JSON that the framework writes, so that the prompt of a shell comes on a line of its own. */
+/** Ends the JSON that the framework writes with a line break, as the other routes do: shells read whole lines. */
 @Provider
 public class FinalNewline implements WriterInterceptor {
     @Override
-    public void aroundWriteTo(WriterInterceptorContext answer) throws IOException {
-        answer.proceed();
-        if (answer.getMediaType() != null && answer.getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE)) {
-            answer.getOutputStream().write('\n');
+    public void aroundWriteTo(WriterInterceptorContext response) throws IOException {
+        if (response.getMediaType() != null && response.getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE)) {
+            // The framework closes the stream within proceed, so nothing can be written afterwards.
+            response.setOutputStream(new Lines(response.getOutputStream()));
+        }
+        response.proceed();
+    }
+
+    /** A stream that completes its last line when it is closed. A relayed response has its line break already. */
+    private static final class Lines extends FilterOutputStream {
+        private boolean isInLine;
+
+        Lines(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            out.write(b);
+            isInLine = b != '\n';
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            out.write(bytes, from, length);
+            isInLine = length == 0 ? isInLine : bytes[from + length - 1] != '\n';
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (isInLine) {
+                write('\n');
+            }
+            out.close();
         }
     }
 }
