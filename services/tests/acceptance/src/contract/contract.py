@@ -216,6 +216,7 @@ def main():
         print(f"cluster ready in {time.monotonic() - began:.0f} s; asked are store-{store}, which does not lead every shard,"
               f" and coordinator-{coordinator}, which does not lead", flush=True)
         orders = cluster.coordinators[coordinator]
+        cluster.ask(f"{cluster.stores[store]}/v1/keyspaces/{hooks.KEYSPACE}", "PUT")
         runs = [
             hold("store", "store.yaml", cluster.stores[store], cluster, options, ["--exclude-path", "/v1/restore"]),
             hold("coordinator", "coordinator.yaml", orders, cluster, options, ["--exclude-tag", "orders"]),

@@ -9,6 +9,8 @@ import re
 import schemathesis
 
 DURATION = re.compile(r"[0-9]{1,12}(ms|s|m|h)")
+KEYSPACE = "contract"
+KEYSPACE_NAME = re.compile(r"[a-z]([-a-z0-9]{0,61}[a-z0-9])?")
 STORE = re.compile(r"[A-Za-z0-9_-]{1,63}")
 
 # Requests that a schema permits and the contract does not: rules between parameters, and lengths in bytes. What is refused
@@ -37,6 +39,8 @@ BEYOND_SCHEMAS = [
     ("restoreRows", r"has no rows of a backup"),
     ("copyStep", r"is no step of a migration|is not valid for this call"),
     ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
+    # The calls in a keyspace share their parameters with those of /v1/kv.
+    ("put|delete|transaction|batch|deleteRange", r"in this keyspace cannot have a ttl|belong to no keyspace"),
 ]
 EXCUSES = {rule for _, rule in BEYOND_SCHEMAS}
 
@@ -74,6 +78,11 @@ def before_call(context, case, kwargs):
             case.query = {**query, "after": "0"}
             if "Last-Event-ID" in headers:
                 headers["Last-Event-ID"] = "0"
+    # A generated name is that of no keyspace.
+    operation = (case.operation.definition.raw or {}).get("operationId", "")
+    if operation.endswith("InKeyspace") or operation == "compactKeyspace":
+        if KEYSPACE_NAME.fullmatch(str(case.path_parameters.get("name"))):
+            case.path_parameters["name"] = KEYSPACE
     store = os.environ.get("CONTRACT_ORDERS_TO")
     if store:
         for part, field in ((case.path_parameters, "name"), (case.body, "to")):
@@ -108,7 +117,7 @@ def refusals_say_when(ctx, response, case):
 def filter_failure(context, failure, case, response):
     kind = type(failure).__name__
     operation = (case.operation.definition.raw or {}).get("operationId", "")
-    excuse = excuse_of(kind, operation, case, response)
+    excuse = excuse_of(kind, operation.removesuffix("InKeyspace"), case, response)
     if excuse:
         counts["excused"][excuse] += 1
     else:
