@@ -66,7 +66,9 @@ final class EventSender {
                 watcher.passed(first - 1);
                 return false;
             }
-            send(EventPart.whole(head(watcher, first <= past ? to : first, false), batch.get()));
+            // As in etcd, the header of past events has the store's revision, even if more of them follow.
+            long revision = first <= past ? Math.max(to, watcher.begun()) : first;
+            send(EventPart.whole(head(watcher, revision, false), batch.get()));
             watcher.sent(last);
         }
     }

@@ -109,6 +109,24 @@ class WatchesTest {
     }
 
     @Test
+    void everyResponseWithPastEventsHasTheRevisionOfTheStore() throws Exception {
+        int puts = 2_500;
+        for (int i = 0; i < puts; i++) {
+            backend.put("k/a", "v");
+        }
+
+        Stream stream = watch(prefix().setStartRevision(1));
+
+        int responses = 0;
+        for (int events = 0; events < puts; responses++) {
+            WatchResponse response = next(stream);
+            assertThat(response.getHeader().getRevision()).isEqualTo(puts + 1);
+            events += response.getEventsCount();
+        }
+        assertThat(responses).isGreaterThan(1);
+    }
+
+    @Test
     void aWatchFromAFutureRevisionGetsNoProgressBeforeItsStart() throws Exception {
         Stream stream = watch(prefix().setStartRevision(4).setProgressNotify(true));
         stream.send(PROGRESS, create(prefix().setProgressNotify(true).setWatchId(7)));
