@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +28,8 @@ class PublicSuitesTest {
     private static final long MINUTES_MAX = 60;
     /** Time between two changes of the leader. */
     private static final long MOVE_EVERY_S = 3;
+    /** Test of the suite {@code original} that expects one member. Any cluster of three fails it, so it runs on one store. */
+    private static final String FOR_ONE_MEMBER = "common/TestMemberList/NoTLS";
 
     @Test
     void followerAnswersAsTheOriginal() throws IOException, InterruptedException {
@@ -71,21 +74,49 @@ class PublicSuitesTest {
     }
 
     private static Process run(ServerProcess store, String output) throws IOException {
+        return suites(store, SUITES, output).start();
+    }
+
+    private static ProcessBuilder suites(ServerProcess store, String names, String output) {
         List<String> command = new ArrayList<>(List.of(System.getenv(PROGRAM)));
-        command.addAll(List.of(SUITES.split(",")));
+        command.addAll(List.of(names.split(",")));
         ProcessBuilder suites = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(Path.of("target", output).toFile());
         suites.environment().put("ENDPOINT", EtcdCluster.url(store));
-        return suites.start();
+        return suites;
     }
 
-    private static void check(Process suites, String output) throws IOException {
-        String failures = String.join(
-                "\n",
-                Files.readAllLines(Path.of("target", output)).stream()
-                        .filter(line -> !line.startsWith("pass "))
-                        .toList());
-        assertThat(suites.exitValue()).as(failures).isZero();
+    private static void check(Process suites, String output) throws IOException, InterruptedException {
+        List<String> lines = Files.readAllLines(Path.of("target", output));
+        String notPassed =
+                lines.stream().filter(line -> !line.startsWith("pass ")).collect(Collectors.joining("\n"));
+        List<String> failed = lines.stream()
+                .filter(line -> line.startsWith("fail "))
+                .map(line -> line.split(" ", -1)[1])
+                .toList();
+        if (!failed.equals(List.of(FOR_ONE_MEMBER))) {
+            assertThat(suites.exitValue()).as(notPassed).isZero();
+            return;
+        }
+        assertThat(notPassed).contains("should have 1 item(s), but has 3");
+        assertThat(lines)
+                .as(notPassed)
+                .filteredOn(line -> line.matches("\\d+ passed, [01] failed, \\d+ skipped"))
+                .hasSameSizeAs(SUITES.split(","));
+        passesOnOneStore();
+    }
+
+    private static void passesOnOneStore() throws IOException, InterruptedException {
+        String output = "etcd-suites-one.log";
+        try (EtcdCluster etcd = EtcdCluster.start("etcd-suites-one", 1).finalized()) {
+            ProcessBuilder one = suites(etcd.cluster().stores().getFirst(), "original", output);
+            one.environment().put("ONLY", "^common/TestMemberList$");
+
+            assertThat(one.start().waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
+
+            assertThat(Files.readAllLines(Path.of("target", output)))
+                    .anyMatch(line -> line.startsWith("pass " + FOR_ONE_MEMBER));
+        }
     }
 }
