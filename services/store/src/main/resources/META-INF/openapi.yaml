@@ -969,7 +969,7 @@ components:
         name: {type: string}
         owner: {type: string}
         fencing_token: {type: integer, format: int64}
-        expires_in_ms: {type: integer, format: int64, description: Remaining time, unless it is prolonged}
+        expires_in_ms: {type: integer, format: int64, description: Remaining time, unless it is renewed}
         shard: {type: integer}
     ClusterView:
       required: [cluster_id, source, authoritative, map_epoch, shards, stores, coordinators, health, problems, auth]

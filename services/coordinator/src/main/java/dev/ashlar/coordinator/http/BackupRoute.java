@@ -13,7 +13,10 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.query.QueryString;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.relay.Relay;
 
@@ -40,7 +43,13 @@ public class BackupRoute {
 
     /** The access filter has seen an administrator; the store gets the token of this process. */
     private void pass(HttpServerRequest request) {
-        String uri = "compact=true".equals(request.query()) ? "/v1/backup?compact=true" : "/v1/backup";
+        String uri;
+        try {
+            uri = QueryString.findFlag(request.query(), "compact") ? "/v1/backup?compact=true" : "/v1/backup";
+        } catch (ApiException invalid) {
+            ProblemAnswer.send(request, invalid);
+            return;
+        }
         String actor = Actor.of(access, request).toHeader();
         relay.stream(
                 request,

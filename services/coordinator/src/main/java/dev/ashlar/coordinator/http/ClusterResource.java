@@ -12,12 +12,14 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 
 import io.smallrye.common.annotation.NonBlocking;
+import io.vertx.core.http.HttpServerRequest;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ClusterView;
+import dev.ashlar.common.query.QueryString;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.journal.Journal;
 
@@ -50,8 +52,10 @@ public class ClusterResource {
                             description = "With the timeline of the last 15 minutes",
                             schema = @Schema(type = SchemaType.BOOLEAN))
                     @QueryParam("timeline")
-                    String timeline) {
-        boolean withTimeline = "true".equals(timeline);
+                    String timeline,
+            HttpServerRequest request) {
+        // The framework takes the first of repeated parameters, and any text for a boolean.
+        boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
         return leader.view(forwarded == null ? "" : forwarded, withTimeline)
                 .map(found ->
                         found.orElseGet(() -> withTimeline ? answer.view().with(timelines.timeline()) : answer.view()))

@@ -29,6 +29,7 @@ import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.http.Connections;
 import dev.ashlar.store.http.Headers;
@@ -106,6 +107,13 @@ public class BackupRoute {
 
     private void checked(RoutingContext routing, Semaphore places, Body body) {
         HttpServerRequest request = routing.request();
+        boolean compact;
+        try {
+            compact = QueryString.findFlag(request.query(), "compact");
+        } catch (ApiException invalid) {
+            ProblemAnswer.send(request, invalid);
+            return;
+        }
         boolean head = request.method().equals(HttpMethod.HEAD);
         if (!head && !request.method().equals(HttpMethod.GET)) {
             request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
@@ -128,7 +136,7 @@ public class BackupRoute {
                             "this store is already sending as many backups as it can",
                             10_000));
         } else {
-            run(request, places, body);
+            run(request, compact, places, body);
         }
     }
 
@@ -139,9 +147,8 @@ public class BackupRoute {
                 .set(Headers.SERVED_BY, membership.name());
     }
 
-    private void run(HttpServerRequest request, Semaphore places, Body body) {
+    private void run(HttpServerRequest request, boolean compact, Semaphore places, Body body) {
         Context context = vertx.getOrCreateContext();
-        boolean compact = "compact=true".equals(request.query());
         begin(request);
         request.response().setChunked(true);
         ResponseStream out = new ResponseStream(request.response(), context);

@@ -13,6 +13,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
 
 import io.smallrye.common.annotation.NonBlocking;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.openapi.annotations.Operation;
 import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
@@ -27,6 +28,7 @@ import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.common.cluster.Timeline;
+import dev.ashlar.common.query.QueryString;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Pulse;
@@ -83,9 +85,12 @@ public class ClusterResource {
                             description = "As live, with the timeline of the last 15 minutes",
                             schema = @Schema(type = SchemaType.BOOLEAN))
                     @QueryParam("timeline")
-                    String timeline) {
-        boolean withTimeline = "true".equals(timeline);
-        return withTimeline || "true".equals(live)
+                    String timeline,
+            HttpServerRequest request) {
+        // The framework takes the first of repeated parameters, and any text for a boolean.
+        boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
+        boolean isLive = QueryString.findFlag(request.query(), "live");
+        return withTimeline || isLive
                 ? leading.ask(withTimeline)
                         .map(found -> found.orElseGet(this::ownView))
                         .toCompletionStage()

@@ -76,7 +76,7 @@ public class Resources {
 
     @ServerExceptionMapper
     public Response notFound(NotFoundException unrouted, HttpServerRequest request) {
-        return refused(UnroutedRequests.nothingHere(), request);
+        return refused(UnroutedRequests.nothingHere(request), request);
     }
 
     @ServerExceptionMapper

@@ -61,6 +61,19 @@ public final class QueryString {
      * @throws ApiException {@code invalid_argument} when the parameter is repeated or cannot be decoded
      */
     public static String find(String raw, String name) {
+        return only(raw, name).text(name);
+    }
+
+    /**
+     * Finds one {@link #flag} and ignores all other parameters.
+     *
+     * @throws ApiException {@code invalid_argument} when the parameter is repeated or is not a boolean
+     */
+    public static boolean findFlag(String raw, String name) {
+        return only(raw, name).flag(name);
+    }
+
+    private static QueryString only(String raw, String name) {
         String found = null;
         for (String part : raw == null ? new String[0] : raw.split("&", -1)) {
             int equals = part.indexOf('=');
@@ -72,7 +85,7 @@ public final class QueryString {
                 found = equals < 0 ? "" : PercentDecoder.decode(part.substring(equals + 1), true, name);
             }
         }
-        return found == null ? "" : found;
+        return new QueryString(found == null ? Map.of() : Map.of(name, found));
     }
 
     public Optional<String> get(String name) {

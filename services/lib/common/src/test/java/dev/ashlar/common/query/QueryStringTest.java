@@ -42,4 +42,18 @@ class QueryStringTest {
                 .isInstanceOf(ApiException.class)
                 .hasMessageContaining("limit");
     }
+
+    @ParameterizedTest
+    @CsvSource({"live=true, true", "other=1&live, true", "live=false, false", "other=true, false", ", false"})
+    void findsAFlagAmongUnknownParameters(String raw, boolean expected) {
+        assertThat(QueryString.findFlag(raw, "live")).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"live=null", "live=1", "live=true&live=true"})
+    void refusesAFlagThatIsRepeatedOrNoBoolean(String raw) {
+        assertThatThrownBy(() -> QueryString.findFlag(raw, "live"))
+                .isInstanceOf(ApiException.class)
+                .hasMessageContaining("live");
+    }
 }

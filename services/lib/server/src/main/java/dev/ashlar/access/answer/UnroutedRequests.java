@@ -1,5 +1,6 @@
 package dev.ashlar.access.answer;
 
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -18,7 +19,7 @@ public final class UnroutedRequests {
     public static void register(Router router) {
         router.route()
                 .order(Integer.MAX_VALUE)
-                .handler(routing -> ProblemAnswer.send(routing.request(), nothingHere()));
+                .handler(routing -> ProblemAnswer.send(routing.request(), nothingHere(routing.request())));
         router.route().order(Integer.MIN_VALUE).failureHandler(UnroutedRequests::failed);
     }
 
@@ -31,12 +32,18 @@ public final class UnroutedRequests {
         }
         Freshness.set(response);
         ProblemAnswer.discardBody(routing.vertx(), routing.request());
-        ProblemAnswer.send(routing.request(), status == 404 ? nothingHere() : notValid(routing.failure()));
+        ProblemAnswer.send(
+                routing.request(), status == 404 ? nothingHere(routing.request()) : notValid(routing.failure()));
     }
 
     /** The problem of an address that nobody serves. Clients tell it from a missing key by its text. */
-    public static ApiException nothingHere() {
-        return new ApiException(ErrorCode.NOT_FOUND, "there is nothing at this address");
+    public static ApiException nothingHere(HttpServerRequest request) {
+        return new ApiException(
+                ErrorCode.NOT_FOUND,
+                "there is nothing at this address"
+                        + ("/".equals(request.path())
+                                ? "; the API is below /v1, and the coordinators serve the dashboard"
+                                : ""));
     }
 
     private static ApiException notValid(Throwable why) {

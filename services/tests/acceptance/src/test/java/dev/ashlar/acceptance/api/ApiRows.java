@@ -154,6 +154,7 @@ final class ApiRows {
             step("DELETE", "/v1/keyspaces/none", "", "404 not_found", "no such keyspace"),
             step("DELETE", "/v1/keyspaces/none;x", "", "400 invalid_argument", ";"),
             step("GET", "/v1/keyspaces/team/nothing", "", "404 not_found", "nothing at this address"),
+            step("GET", "/", "", "404 not_found", "the coordinators serve the dashboard"),
             step(
                     "GET",
                     "/v1/keyspaces",
