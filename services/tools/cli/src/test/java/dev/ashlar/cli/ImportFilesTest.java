@@ -110,6 +110,14 @@ class ImportFilesTest {
     }
 
     @Test
+    void textWithoutASeparatorIsNoPropertiesFile() throws IOException {
+        Path file = Files.writeString(directory.resolve("app.properties"), "# see: the log\nnot found\n");
+
+        assertThat(ashlar(file, "--prefix", "app/", "--prune").err()).contains("no line has = or :");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
     void aPipeNeedsItsFormat() {
         accepts(1);
 
@@ -134,6 +142,8 @@ class ImportFilesTest {
     void filesThatCannotBeKeysStopTheImport() throws IOException {
         files("private", "1", "config/large", "x".repeat(Limits.VALUE_BYTES_MAX + 1), "config/ok", "1");
         Files.createSymbolicLink(directory.resolve("config/out"), Path.of("../private"));
+        files("config/.git/config", "1");
+        Files.createSymbolicLink(directory.resolve("config/git"), Path.of(".git/config"));
         Files.createSymbolicLink(directory.resolve("config/loop"), Path.of("."));
         Files.createSymbolicLink(directory.resolve("config/broken"), Path.of("missing"));
 
@@ -141,7 +151,7 @@ class ImportFilesTest {
 
         assertThat(ran.err())
                 .contains("key large: a value has at most", "key out: the symbolic link leads out", "a loop")
-                .contains("no target", "4 of 5");
+                .contains("no target", "key git: the symbolic link leads to a hidden name", "5 of 6");
         assertThat(store.asked).isEmpty();
     }
 

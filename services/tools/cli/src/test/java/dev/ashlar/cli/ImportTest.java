@@ -191,6 +191,7 @@ class ImportTest {
             {"header":{},"count":6}                            | --count-only
             {"header":{}}{"header":{}}                         | one export at a time
             {"key":"port","text":8080}                         | `text` must be a JSON string
+            {"key":"a","text":"b","ttl":"zz"}                  | `ttl`
             """)
     void anIncompleteInputIsAnError(String input, String message) {
         Ran ran = ashlar(input);
@@ -199,6 +200,15 @@ class ImportTest {
         assertThat(ran.err()).contains(message);
         assertThat(Ran.ashlar(Map.of(), input, "diff", "-", "-e", store.url()).exit())
                 .isEqualTo(3);
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void aTtlInAKeyspaceIsRefusedBeforeTheFirstWrite() {
+        Ran ran = ashlar(
+                "{\"key\":\"a\",\"text\":\"1\"}\n{\"key\":\"b\",\"text\":\"2\",\"ttl\":\"30s\"}\n", "-k", "team-a");
+
+        assertThat(ran.err()).contains("key b: a key of this keyspace cannot have a ttl", "--skip");
         assertThat(store.asked).isEmpty();
     }
 

@@ -68,6 +68,8 @@ final class Folder {
         if (!real.startsWith(root)) {
             // Otherwise a commit could publish any file of the machine that runs the import.
             items.reject(nextPlace(), key, "the symbolic link leads out of the folder");
+        } else if (isHidden(real)) {
+            items.reject(nextPlace(), key, "the symbolic link leads to a hidden name");
         } else if (ancestors.contains(real)) {
             items.reject(nextPlace(), key, "the symbolic link forms a loop");
         } else if (Files.isDirectory(real)) {
@@ -79,6 +81,16 @@ final class Folder {
         } else {
             items.put(nextPlace(), key, Files.readAllBytes(real), Map.of());
         }
+    }
+
+    /** The files of a mounted ConfigMap are links into a folder whose name begins with two dots. */
+    private boolean isHidden(Path real) {
+        for (Path name : root.relativize(real)) {
+            if (name.toString().startsWith(".") && !name.toString().startsWith("..")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private String nextPlace() {

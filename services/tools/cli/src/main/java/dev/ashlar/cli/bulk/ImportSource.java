@@ -36,6 +36,7 @@ public final class ImportSource implements AutoCloseable {
     private final Format format;
     private final String prefix;
     private final boolean allowsEmpty;
+    private boolean allowsTtl = true;
 
     private ImportSource(Path path, boolean temporary, Format format, Given given) {
         this.path = path;
@@ -125,6 +126,11 @@ public final class ImportSource implements AutoCloseable {
                 + " `consul kv export`. To store a whole file as one value, use `ashlar put KEY @FILE`");
     }
 
+    /** Makes items with a TTL invalid, for a keyspace that would refuse them. */
+    public void rejectTtls() {
+        allowsTtl = false;
+    }
+
     /** Whether this is an export, whose keys are complete without {@code --prefix}. */
     public boolean isExport() {
         return format == Format.JSON;
@@ -136,7 +142,7 @@ public final class ImportSource implements AutoCloseable {
      * @throws IOException when the input as a whole is unusable: unreadable, of unknown format, empty or incomplete
      */
     public Items read(Sink sink) throws IOException, InterruptedException {
-        Items items = new Items(prefix, sink);
+        Items items = new Items(prefix, allowsTtl, sink);
         boolean complete = false;
         if (format == Format.FOLDER) {
             Folder.read(path, items);

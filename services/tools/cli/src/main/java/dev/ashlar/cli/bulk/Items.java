@@ -19,6 +19,7 @@ public final class Items {
     private static final int ERRORS_MAX = 20;
 
     private final String prefix;
+    private final boolean allowsTtl;
     private final ImportSource.Sink sink;
     private final List<String> errors = new ArrayList<>();
     private final Map<String, Long> keyNotes = new LinkedHashMap<>();
@@ -26,7 +27,8 @@ public final class Items {
     private long valid;
     private long invalid;
 
-    Items(String prefix, ImportSource.Sink sink) {
+    Items(String prefix, boolean allowsTtl, ImportSource.Sink sink) {
+        this.allowsTtl = allowsTtl;
         this.prefix = prefix;
         this.sink = sink;
     }
@@ -75,6 +77,8 @@ public final class Items {
             reject(place, key, "the key has an unpaired surrogate");
         } else if (value.length > Limits.VALUE_BYTES_MAX) {
             rejectSize(place, key, value.length);
+        } else if (!allowsTtl && fields.get("ttl") != null) {
+            reject(place, key, "a key of this keyspace cannot have a ttl");
         } else {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("op", "put");

@@ -12,6 +12,8 @@ final class JavaProperties {
     private static final Pattern BAD_ESCAPE =
             Pattern.compile("(?m)^(?![ \\t\\f]*[#!]).*?(?<!\\\\)\\\\u(?!\\p{XDigit}{4})");
 
+    private static final Pattern SEPARATOR = Pattern.compile("(?m)^(?![ \\t\\f]*[#!]).*[=:]");
+
     private JavaProperties() {}
 
     static void read(String text, Items items) throws IOException, InterruptedException {
@@ -22,6 +24,10 @@ final class JavaProperties {
             Matcher bad = BAD_ESCAPE.matcher(text);
             throw new IOException((bad.find() ? "line " + TextFile.lineAt(text, bad.end()) : "it")
                     + " has \\u without four hexadecimal digits; write a backslash as \\\\");
+        }
+        // Java also takes a blank as the separator, so any text would pass, such as the error of a failed download.
+        if (!properties.isEmpty() && !SEPARATOR.matcher(text).find()) {
+            throw new IOException("it is not a .properties file: no line has = or :");
         }
         long number = 0;
         for (String key : new TreeSet<>(properties.stringPropertyNames())) {

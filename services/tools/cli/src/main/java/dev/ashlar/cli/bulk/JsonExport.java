@@ -10,6 +10,9 @@ import java.util.Set;
 
 import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.query.Durations;
 
 /**
  * Reads the output of {@code ashlar export}, {@code etcdctl get -w json}, {@code consul kv export} and Consul's
@@ -153,6 +156,13 @@ final class JsonExport {
                     && !item.path(field).isText()
                     && !item.path(field).isNull()) {
                 return "`" + field + "` must be a JSON string: put it in double quotes";
+            }
+        }
+        if (item.has("ttl") && !item.path("ttl").isNull()) {
+            try {
+                Durations.parseMs("`ttl`", item.path("ttl").asText(), Limits.TTL_MS_MIN, Limits.TTL_MS_MAX);
+            } catch (ApiException invalid) {
+                return ValuePreview.printable(String.valueOf(invalid.getMessage()));
             }
         }
         String op = item.path("op").asText("put");

@@ -94,6 +94,9 @@ public final class ImportCommand implements Command {
             checkPruneOptions();
         }
         try (ImportSource source = ImportSource.open(given, root.terminal().in())) {
+            if (!root.keyspace().equals("default")) {
+                source.rejectTtls();
+            }
             validate(source, given.has("--allow-empty"));
             if (given.has("--check")) {
                 warn(ImportSource.name(given) + " can be imported; nothing was written");
