@@ -97,6 +97,21 @@ class ContextTest {
         assertThat(ashlar("get", "a").err()).contains("line 2", "endpint");
     }
 
+    @Test
+    void valuesMayHaveQuotesAndComments() throws Exception {
+        Files.writeString(
+                folder.resolve("ashlar/contexts"), "use = a # for now\n[a]\nendpoint = \"" + prod.url() + "\"\n");
+
+        assertThat(ashlar("get", "a").out()).isEqualTo("prod");
+    }
+
+    @Test
+    void theListWarnsOfASelectionThatIsNoContext() throws Exception {
+        Files.writeString(folder.resolve("ashlar/contexts"), "use = Prod\n[prod]\nendpoint = http://x\n");
+
+        assertThat(ashlar("context").err()).contains("selects 'Prod'");
+    }
+
     private Ran ashlar(String... args) {
         return Ran.ashlar(env, "", args);
     }

@@ -89,6 +89,12 @@ public final class ContextCommand implements Command {
     }
 
     private static void list(Session session, Contexts contexts) {
+        if (!contexts.used().isEmpty() && !contexts.all().containsKey(contexts.used())) {
+            session.terminal()
+                    .err()
+                    .println("ashlar: " + contexts.file() + " selects '" + contexts.used()
+                            + "', which is not one of its contexts");
+        }
         if (session.output() == OutputFormat.json) {
             contexts.all().forEach((name, context) -> session.terminal()
                     .out()

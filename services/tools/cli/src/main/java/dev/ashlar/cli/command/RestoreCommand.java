@@ -3,6 +3,8 @@ package dev.ashlar.cli.command;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
@@ -95,9 +97,15 @@ public final class RestoreCommand implements Command {
 
     private static int report(Session session, Restore.Result result, boolean resumed) {
         long etcdKeys = result.etcdKeys();
-        String text = "restored " + Counted.of(result.created(), "key")
-                + (resumed ? ", " + result.present() + " already existed" : "")
-                + (etcdKeys == 0 ? "" : "; " + Counted.of(etcdKeys, "key") + " of etcd's API");
+        List<String> counts = new ArrayList<>();
+        if (result.created() + result.present() > 0 || etcdKeys == 0) {
+            counts.add(Counted.of(result.created(), "key")
+                    + (resumed ? ", " + result.present() + " already existed" : ""));
+        }
+        if (etcdKeys > 0) {
+            counts.add(Counted.of(etcdKeys, "key") + " of etcd's API");
+        }
+        String text = "restored " + String.join("; ", counts);
         String json = JsonValue.line(JsonValue.object(
                 "restored",
                 result.created(),

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -26,6 +28,9 @@ import dev.ashlar.cli.Terminal;
  * </pre>
  */
 public final class Contexts {
+    private static final Pattern COMMENT = Pattern.compile("\\s+#.*");
+    private static final Pattern QUOTED = Pattern.compile("([\"'])(.*?)\\1(\\s+#.*)?");
+
     private final Path file;
     private final Map<String, Context> contexts = new TreeMap<>();
     private String used = "";
@@ -105,7 +110,7 @@ public final class Contexts {
                             || !set(
                                     section,
                                     text.substring(0, equals).strip(),
-                                    text.substring(equals + 1).strip())) {
+                                    value(text.substring(equals + 1).strip()))) {
                         throw new CliException(
                                 ExitCode.USAGE,
                                 file + ", line " + number + " is not understood; nothing was sent: " + text);
@@ -115,6 +120,12 @@ public final class Contexts {
         } catch (IOException unreadable) {
             throw new CliException(ExitCode.USAGE, "the contexts cannot be read: " + FileTrouble.of(unreadable));
         }
+    }
+
+    /** A value without its quotes, and without a comment behind it. */
+    private static String value(String text) {
+        Matcher quoted = QUOTED.matcher(text);
+        return quoted.matches() ? quoted.group(2) : COMMENT.matcher(text).replaceFirst("");
     }
 
     private boolean set(String section, String name, String value) {
@@ -165,7 +176,7 @@ public final class Contexts {
 
     private static void add(List<String> lines, String name, String value) {
         if (!value.isEmpty()) {
-            lines.add(name + " = " + value);
+            lines.add(name + " = " + (value(value).equals(value) ? value : '"' + value + '"'));
         }
     }
 }
