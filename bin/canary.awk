@@ -22,6 +22,7 @@ BEGIN {
   MIN_REQUESTS = 50     # on each side; with fewer, refusals and latency are noise
   MIN_ERRORS = 5        # fewer may be a change of the leader
   FAILED_MARGIN = 0.01  # above the others' share
+  REFUSED_MAX = 0.9     # when the others have too few requests to compare with
   FAILED_MAX = 0.05     # whatever the others do: an updated leader can make all stores fail
   REFUSED_MARGIN = 0.10 # wide, because one client with a wrong token may be connected to the canary
   LATENCY_FACTOR = 3
@@ -137,12 +138,13 @@ function traffic_fault() {
   if (failed["updated"] >= MIN_ERRORS &&
       (share(failed, "updated") > FAILED_MAX || (size["other"] && share(failed, "updated") > share(failed, "other") + FAILED_MARGIN)))
     return "the updated pods failed " failed["updated"] " of " requests["updated"] " requests"
-  if (comparable() && share(refused, "updated") > share(refused, "other") + REFUSED_MARGIN)
+  if (comparable() ? share(refused, "updated") > share(refused, "other") + REFUSED_MARGIN : refuses_nearly_all())
     return "the updated pods refused " refused["updated"] " of " requests["updated"] " requests"
   return ""
 }
 
 function comparable() { return requests["updated"] >= MIN_REQUESTS && requests["other"] >= MIN_REQUESTS }
+function refuses_nearly_all() { return requests["updated"] >= MIN_REQUESTS && share(refused, "updated") > REFUSED_MAX }
 function share(counts, which) { return requests[which] ? counts[which] / requests[which] : 0 }
 
 function measure(which,    p, pod, behind) {

@@ -113,6 +113,27 @@ class CanaryVerdictTest {
                         p -> p.refused = p.canary ? 20 : 0,
                         "revert the updated pods refused 20 of 120"),
                 row("all refuse alike", 60, p -> p.refused = 50, GOOD),
+                row(
+                        "only the canary has clients, and refuses them",
+                        60,
+                        p -> p.refusesAll(p.canary ? 20 : 0),
+                        "revert the updated pods refused 120 of 120"),
+                row(
+                        "the last step refuses all",
+                        60,
+                        p -> {
+                            p.canary = true;
+                            p.refusesAll(20);
+                        },
+                        "revert the updated pods refused"),
+                row(
+                        "the last step refuses some",
+                        60,
+                        p -> {
+                            p.canary = true;
+                            p.refused = 50;
+                        },
+                        "promote healthy"),
                 row("clients contend for locks", 60, p -> p.refusedLocks = p.canary ? 500 : 0, GOOD),
                 row("slow, before the end", 50, p -> p.requests(100, p.canary ? "1.0" : "0.01"), "wait soaking"),
                 row(
@@ -224,6 +245,11 @@ class CanaryVerdictTest {
         void only(int failures) {
             ok = 0;
             failed = failures;
+        }
+
+        void refusesAll(int requests) {
+            ok = 0;
+            refused = requests;
         }
 
         void lastStep(int failures) {
