@@ -71,7 +71,7 @@ class ForkMergeTest {
 
         mergeChangesNothingIn(CURRENT);
 
-        fork.run("bin/rollout promote");
+        fork.run("deploy/rollout promote");
         assertThat(fork.running(STORE)).isEqualTo("1.4.0 x5 partition 2");
         fork.run("bin/rollout rollback");
         assertThat(fork.running(STORE)).isEqualTo("0.1.0 x5 partition 0");
