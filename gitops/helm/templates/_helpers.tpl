@@ -23,7 +23,9 @@ templates read nested values as (.Values.etcd).enabled, and repeat the defaults 
 {{- $root := first . }}
 {{- $image := $root.Values.image }}
 {{- $tag := (get $root.Values (last .)).tag | default $image.tag | default $root.Chart.AppVersion }}
-{{- if kindIs "float64" $tag }}
+{{- if and (kindIs "float64" $tag) (eq $tag (floor $tag)) }}
+{{- $tag = int64 $tag }}
+{{- else if kindIs "float64" $tag }}
 {{- fail (printf "the image tag %v is a number, and YAML reads 1.10 as 1.1: write it in quotes" $tag) }}
 {{- end }}
 {{- printf "%s/%s%s:%v" $image.registry ($image.prefix | default "") (last .) $tag | quote }}

@@ -102,6 +102,15 @@ class ChartTest {
 
     /** With {@code --reuse-values}, the values of release 0.1.0 stand in the place of the chart's own defaults. */
     @Test
+    void aWholeNumberIsATag() throws Exception {
+        assertThat(helm("{image: {tag: 20260131}}")
+                        .only("StatefulSet/store")
+                        .findValue("image")
+                        .asText())
+                .endsWith("/store:20260131");
+    }
+
+    @Test
     void releasedValuesKeepWorkingAlsoAsTheOnlyDefaults() throws Exception {
         String released = """
                 image: {registry: docker.io/you, prefix: ashlar-, tag: null, pullSecret: login}
