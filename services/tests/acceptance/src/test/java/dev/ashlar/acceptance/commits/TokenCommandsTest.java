@@ -120,6 +120,14 @@ class TokenCommandsTest {
     }
 
     @Test
+    void replacingAllFromANewFolderKeepsTheTokenOfTheProcesses() throws Exception {
+        Ended ended = run("make-tokens --replace-all 'new folder' admin:admin | sh");
+
+        assertThat(ended.text()).contains("processes have another token", "--fetch");
+        assertThat(tokens()).isEqualTo(first);
+    }
+
+    @Test
     void folderThatLacksTheClustersTokensLocksNobodyOut() throws Exception {
         Ended ended = run("make-tokens 'new folder' shop:read | sh");
 
