@@ -188,6 +188,15 @@ class OverlaysTest {
                     .isNotEmpty()
                     .allSatisfy(pod -> assertThat(pod.path("enableServiceLinks").asBoolean(true))
                             .isFalse());
+            assertThat(built)
+                    .filteredOn(object -> Rendering.id(object).equals("StatefulSet/" + service))
+                    .extracting(set -> set.at("/spec/template/spec/containers/0"))
+                    .singleElement()
+                    .satisfies(container -> assertThat(container.path("env"))
+                            .filteredOn(
+                                    variable -> variable.path("name").asText().equals("ASHLAR_VERSION"))
+                            .extracting(variable -> variable.path("value").asText())
+                            .containsExactly(container.path("image").asText()));
         }
     }
 
