@@ -21,6 +21,8 @@ paths:
       tags:
       - cluster
       responses:
+        "400":
+          $ref: "#/components/responses/invalid"
         "401":
           $ref: "#/components/responses/unauthenticated"
         "405":
@@ -38,7 +40,7 @@ paths:
       parameters:
       - description: With the timeline of the last 15 minutes
         schema:
-          type: boolean
+          $ref: "#/components/schemas/Flag"
         name: timeline
         in: query
   /v1/events:
@@ -176,7 +178,7 @@ paths:
       - name: compact
         in: query
         schema:
-          type: boolean
+          $ref: "#/components/schemas/Flag"
         description: "Saves a key that both APIs share once, which release 0.1.0 cannot\
           \ read"
       responses:
@@ -520,6 +522,12 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
   schemas:
+    Flag:
+      description: The bare name is true
+      default: false
+      anyOf:
+      - type: boolean
+      - const: ""
     Problem:
       type: object
       required:

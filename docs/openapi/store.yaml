@@ -769,7 +769,7 @@ paths:
       - name: compact
         in: query
         schema:
-          type: boolean
+          $ref: "#/components/schemas/Flag"
         description: "Saves a key that both APIs share once, which release 0.1.0 cannot\
           \ read"
       responses:
@@ -1032,12 +1032,12 @@ paths:
       - description: "The view of the leading coordinator, with load and lag, if it\
           \ can be reached"
         schema:
-          type: boolean
+          $ref: "#/components/schemas/Flag"
         name: live
         in: query
       - description: "As live, with the timeline of the last 15 minutes"
         schema:
-          type: boolean
+          $ref: "#/components/schemas/Flag"
         name: timeline
         in: query
       responses:

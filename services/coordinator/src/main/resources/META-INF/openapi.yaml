@@ -16,6 +16,7 @@ paths:
       summary: The cluster as the leader of the coordinators knows it
       tags: [cluster]
       responses:
+        '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '405': {$ref: '#/components/responses/notAllowed'}
         '429': {$ref: '#/components/responses/later'}
@@ -78,7 +79,7 @@ paths:
       summary: All shards as one file, passed on from a store
       tags: [cluster]
       parameters:
-        - {name: compact, in: query, schema: {type: boolean}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
+        - {name: compact, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
       responses:
         '200':
           description: The file; a truncated body is not a valid backup
@@ -295,6 +296,12 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
   schemas:
+    Flag:
+      description: The bare name is true
+      default: false
+      anyOf:
+        - {type: boolean}
+        - {const: ''}
     Problem:
       type: object
       required: [type, title, status, detail, code]

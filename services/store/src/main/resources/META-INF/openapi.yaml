@@ -396,7 +396,7 @@ paths:
       summary: All shards as one file
       tags: [cluster]
       parameters:
-        - {name: compact, in: query, schema: {type: boolean}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
+        - {name: compact, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
       responses:
         '200':
           description: The file; a truncated body is not a valid backup

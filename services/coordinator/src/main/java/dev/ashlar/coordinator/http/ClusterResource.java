@@ -9,6 +9,7 @@ import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
 import io.smallrye.common.annotation.NonBlocking;
@@ -48,12 +49,10 @@ public class ClusterResource {
     @Path("/cluster")
     public CompletionStage<ClusterView> cluster(
             @Parameter(hidden = true) @HeaderParam(LeaderRelay.FORWARDED) String forwarded,
-            @Parameter(
-                            description = "With the timeline of the last 15 minutes",
-                            schema = @Schema(type = SchemaType.BOOLEAN))
+            @Parameter(description = "With the timeline of the last 15 minutes", schema = @Schema(ref = "Flag"))
                     @QueryParam("timeline")
                     String timeline,
-            HttpServerRequest request) {
+            @Context HttpServerRequest request) {
         // The framework takes the first of repeated parameters, and any text for a boolean.
         boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
         return leader.view(forwarded == null ? "" : forwarded, withTimeline)

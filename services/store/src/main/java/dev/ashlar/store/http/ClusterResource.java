@@ -10,13 +10,13 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
 import io.smallrye.common.annotation.NonBlocking;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.openapi.annotations.Operation;
-import org.eclipse.microprofile.openapi.annotations.enums.SchemaType;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
@@ -78,15 +78,15 @@ public class ClusterResource {
             @Parameter(
                             description =
                                     "The view of the leading coordinator, with load and lag, if it can be reached",
-                            schema = @Schema(type = SchemaType.BOOLEAN))
+                            schema = @Schema(ref = "Flag"))
                     @QueryParam("live")
                     String live,
             @Parameter(
                             description = "As live, with the timeline of the last 15 minutes",
-                            schema = @Schema(type = SchemaType.BOOLEAN))
+                            schema = @Schema(ref = "Flag"))
                     @QueryParam("timeline")
                     String timeline,
-            HttpServerRequest request) {
+            @Context HttpServerRequest request) {
         // The framework takes the first of repeated parameters, and any text for a boolean.
         boolean withTimeline = QueryString.findFlag(request.query(), "timeline");
         boolean isLive = QueryString.findFlag(request.query(), "live");
