@@ -30,12 +30,19 @@ class CiTest {
         Path reports = Files.createDirectories(checkout.resolve("services/store/target/surefire-reports"));
         Files.writeString(
                 reports.resolve("OneTest.txt"), "Tests run: 2, Failures: 0, Errors: 0, Skipped: " + skipped + "\n");
-        return Programs.run(
-                checkout,
-                Map.of("TEST_TOOLS", checkout.resolve("tools").toString()),
-                "bash",
-                "-c",
-                ". .ci/common; step " + firstStep + "; step echo second");
+        return script("step " + firstStep + "; step echo second");
+    }
+
+    private Ended script(String steps) throws Exception {
+        Map<String, String> tools =
+                Map.of("TEST_TOOLS", checkout.resolve("tools").toString());
+        return Programs.run(checkout, tools, "bash", "-c", ". .ci/common; " + steps);
+    }
+
+    private Ended buildNative(String recipe) throws Exception {
+        Files.createDirectories(checkout.resolve("target"));
+        Files.writeString(checkout.resolve("Makefile"), "native-build:\n\t" + recipe + "\n");
+        return script("step start_native_build LEVEL=b; step finish_native_build; step cat target/built");
     }
 
     @Test
@@ -52,6 +59,23 @@ class CiTest {
 
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.text()).contains("FAILED in: false").doesNotContain("second");
+    }
+
+    @Test
+    void stepsAfterTheNativeBuildRunInItsCopy() throws Exception {
+        Ended ended = buildNative("@echo level $(LEVEL) > target/built");
+
+        assertThat(ended.code()).as(ended.text()).isZero();
+        assertThat(ended.text()).contains("\nlevel b\n");
+        assertThat(checkout.resolve("target/built")).doesNotExist();
+    }
+
+    @Test
+    void aFailedNativeBuildFailsTheRun() throws Exception {
+        Ended ended = buildNative("@echo no builder; false");
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.text()).contains("no builder", "FAILED in: finish_native_build");
     }
 
     @Test
