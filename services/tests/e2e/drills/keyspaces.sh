@@ -3,9 +3,9 @@
 client_up
 plain=$(head_commit)
 etcd_url() { echo "http://$1.$namespace.svc.cluster.local:2379/v3/kv"; }
-count() { # HOST NUMBER: the keyspace of that host has so many keys that begin with "drill"
+count() { # HOST NUMBER: the keyspace of that host has so many keys that begin with "team"
   local answer
-  answer=$(http POST "$(etcd_url "$1")/range" '{"key":"ZHJpbGw=","range_end":"ZHJpbG0=","count_only":true}' | tr -d ' \n')
+  answer=$(http POST "$(etcd_url "$1")/range" '{"key":"dGVhbQ==","range_end":"dGVhbg==","count_only":true}' | tr -d ' \n')
   [[ $answer == 200* && $(sed -n 's/.*"count":"\([0-9]*\)".*/\1/p' <<< "$answer") == "${2#0}" ]] || { echo "$1: $answer, wanted $2 keys"; return 1; }
 }
 
@@ -25,7 +25,7 @@ feed_client "cat > /tmp/puts.sh" << 'Y'
 i=0 repeated=0
 while [ ! -e /tmp/puts.stop ]; do
   i=$((i + 1))
-  until curl -sf --connect-timeout 1 -m 5 -o /dev/null -d "{\"key\":\"$(printf "drill/$i" | base64)\"}" "$1/put"; do repeated=$((repeated + 1)); done
+  until curl -sf --connect-timeout 1 -m 5 -o /dev/null -d "{\"key\":\"$(printf "team/$i" | base64)\"}" "$1/put"; do repeated=$((repeated + 1)); done
 done
 echo "$i $repeated" > /tmp/puts.done
 Y
