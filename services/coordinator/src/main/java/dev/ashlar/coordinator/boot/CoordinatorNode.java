@@ -42,7 +42,7 @@ import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
-import dev.ashlar.node.config.Versions;
+import dev.ashlar.node.config.ReportedVersion;
 import dev.ashlar.node.stop.RunMarker;
 
 /**
@@ -109,7 +109,7 @@ public class CoordinatorNode {
             ObjectMapper json,
             Access access) {
         this.config = config;
-        this.version = Versions.of(config.version());
+        this.version = ReportedVersion.of(config.version());
         this.httpPort = httpPort;
         this.vertx = vertx;
         this.json = json;

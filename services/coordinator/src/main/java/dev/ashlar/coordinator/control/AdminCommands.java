@@ -108,12 +108,12 @@ public final class AdminCommands {
     public CompletableFuture<AdminAnswer> finish(int format, List<String> olderCoordinators, Actor actor) {
         Control.Seen seen = control.seen();
         ClusterState state = seen.state();
-        Rollout.requireFinished(state, format, olderCoordinators);
+        FinalizeChecks.requireFinished(state, format, olderCoordinators);
         int now = state.meta().formatVersion();
         if (format <= now) {
             return CompletableFuture.completedFuture(new AdminAnswer("cluster", "data format " + now, false));
         }
-        Rollout.requireSpace(state, seen.observed());
+        FinalizeChecks.requireSpace(state, seen.observed());
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
                 .thenCompose(done -> recordFinalize(format, actor))
                 .thenApply(done -> new AdminAnswer("cluster", "data format " + format, true));
@@ -146,7 +146,7 @@ public final class AdminCommands {
                                 .filter(store -> store.dataFormat() < format)
                                 .map(store -> store.id().name()))
                 .toList();
-        List<String> withoutSpace = Rollout.storesWithoutSpace(state, seen.observed());
+        List<String> withoutSpace = FinalizeChecks.storesWithoutSpace(state, seen.observed());
         String next;
         if (!older.isEmpty()) {
             next = "format " + format + " waits for a newer version of " + String.join(", ", older);

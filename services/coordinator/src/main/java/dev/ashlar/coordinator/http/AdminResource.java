@@ -32,7 +32,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.control.AdminCommands;
-import dev.ashlar.coordinator.control.Rollout;
+import dev.ashlar.coordinator.control.FinalizeChecks;
 import dev.ashlar.coordinator.state.Intent;
 
 /**
@@ -96,14 +96,14 @@ public class AdminResource {
         return order("/v1/shards/" + shard + "/transfer", valid, request, actor -> orders().transfer(shard, to, actor));
     }
 
-    /** Ends an upgrade. 409 {@code conflict} in the middle of a {@link Rollout}. */
+    /** Ends an upgrade. 409 {@code conflict} in the middle of a {@link FinalizeChecks}. */
     @POST
     @Path("/finalize")
     public CompletionStage<Response> finish(@Context HttpServerRequest request) {
         int format = DataDirectory.newestFormat();
         node.running()
-                .ifPresent(
-                        running -> Rollout.requireFinished(running.group().state(), format, node.membersBelow(format)));
+                .ifPresent(running ->
+                        FinalizeChecks.requireFinished(running.group().state(), format, node.membersBelow(format)));
         return order("/v1/finalize", new byte[0], request, this::finishHere);
     }
 

@@ -36,7 +36,7 @@ class DeclaredKeyspaces {
 
     private final Vertx vertx;
     private final Optional<String> directory;
-    private final LeaderWork work;
+    private final LocalExecutor work;
     private final LeaderCalls leader;
     private final EtcdBackends backends;
     private final Membership membership;
@@ -49,7 +49,7 @@ class DeclaredKeyspaces {
     DeclaredKeyspaces(
             Vertx vertx,
             StoreConfig config,
-            LeaderWork work,
+            LocalExecutor work,
             LeaderCalls leader,
             EtcdBackends backends,
             Membership membership) {

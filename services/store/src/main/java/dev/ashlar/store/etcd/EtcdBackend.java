@@ -40,8 +40,8 @@ import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.replica.Replica;
 
 /**
- * What etcd's API of this store needs for one keyspace. Changes and reads go to the leader. Watches read the local replica;
- * while there is none, or it is catching up, the store asks for the revision now and then, and for the changes.
+ * Connects etcd's API to this store, for one keyspace. Writes go to the leader. Ranges and watches read the local replica;
+ * while there is none, or it is catching up, the store gets the keys, the revision and the changes from the leader.
  */
 final class EtcdBackend implements Backend {
     /** Name of the backend for {@linkplain #isGuest guests}. It asks the keyspace {@code default} whether there is a leader. */

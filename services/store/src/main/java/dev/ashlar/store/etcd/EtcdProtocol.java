@@ -14,7 +14,7 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 
-import dev.ashlar.etcd.call.Work;
+import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.ForwardedAnswer;
 import dev.ashlar.etcd.proto.ForwardedAnswers;
@@ -63,7 +63,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     @Override
     public Effect effect(Request request) {
         return request.message() instanceof KeyspaceCommand
-                        || Work.command(request.message()).isPresent()
+                        || RequestMapper.command(request.message()).isPresent()
                 ? Effect.WRITE
                 : Effect.READ;
     }

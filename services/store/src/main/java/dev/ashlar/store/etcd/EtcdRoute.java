@@ -79,12 +79,12 @@ class EtcdRoute {
             Arrays.stream(Method.values()).collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
 
     private final Bodies bodies;
-    private final LeaderWork work;
+    private final LocalExecutor work;
     private final ChangeFeed feed;
     private final Leaders leaders;
 
     @Inject
-    EtcdRoute(Bodies bodies, LeaderWork work, ChangeFeed feed, Leaders leaders) {
+    EtcdRoute(Bodies bodies, LocalExecutor work, ChangeFeed feed, Leaders leaders) {
         this.bodies = bodies;
         this.work = work;
         this.feed = feed;

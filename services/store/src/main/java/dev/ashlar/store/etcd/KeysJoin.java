@@ -43,14 +43,14 @@ class KeysJoin {
     private static final int KEYS_PER_LINE = 100_000;
 
     private final Vertx vertx;
-    private final LeaderWork work;
+    private final LocalExecutor work;
     private final Path dataDir;
     private final long freeBytesMin;
     /** The reason of the last warning, which is not repeated. */
     private String toldReason = "";
 
     @Inject
-    KeysJoin(Vertx vertx, LeaderWork work, StoreConfig config) {
+    KeysJoin(Vertx vertx, LocalExecutor work, StoreConfig config) {
         this.vertx = vertx;
         this.work = work;
         this.dataDir = Path.of(config.dataDir());

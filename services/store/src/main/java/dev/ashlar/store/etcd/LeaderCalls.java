@@ -39,12 +39,12 @@ class LeaderCalls {
     private static final StatusRequest STATUS = StatusRequest.getDefaultInstance();
 
     private final LeaderClient client;
-    private final LeaderWork work;
+    private final LocalExecutor work;
     private final ThisStore store;
     private final EtcdProtocol protocol;
 
     @Inject
-    LeaderCalls(LeaderClient client, LeaderWork work, ThisStore store, StoreConfig config) {
+    LeaderCalls(LeaderClient client, LocalExecutor work, ThisStore store, StoreConfig config) {
         this.client = client;
         this.work = work;
         this.store = store;

@@ -31,7 +31,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /**
  * Authentication on etcd's port, with the tokens and the login throttle of the HTTP API: which keyspace a caller selects, and
  * what it may do there. A caller who shows a certificate and no token has the token whose name is in the certificate. In a
- * cluster without tokens etcd's users count, whose rights the leader checks: see {@link LeaderWork}.
+ * cluster without tokens etcd's users count, whose rights the leader checks: see {@link LocalExecutor}.
  *
  * <p>Refusals are {@link EtcdException}s. Any thread.
  */

@@ -56,7 +56,7 @@ final class Batcher<Q, R> {
     private final IntConsumer sent;
     private final List<InFlight> inFlight = new ArrayList<>();
 
-    private List<Call<Q, R>> queue = new ArrayList<>();
+    private List<ShardCall<Q, R>> queue = new ArrayList<>();
     private int queuedRequests;
     private long queuedBytes;
     private boolean isFlushScheduled;
@@ -79,7 +79,7 @@ final class Batcher<Q, R> {
     }
 
     /** Sends the pending requests of a call, and ends its attempt. */
-    void add(Call<Q, R> call) {
+    void add(ShardCall<Q, R> call) {
         long bytes = batchBytes(call);
         if (bytes > SMALL_BYTES_MAX) {
             send(List.of(call), forwarder.leaderOf(shard), false, true, () -> {});
@@ -99,7 +99,7 @@ final class Batcher<Q, R> {
         }
     }
 
-    private long batchBytes(Call<Q, R> call) {
+    private long batchBytes(ShardCall<Q, R> call) {
         // The leader turns reads away when the response to their batch grows too large.
         if (call.pending().size() >= FULL_REQUESTS || call.isRepeatedRead()) {
             return Long.MAX_VALUE;
@@ -131,7 +131,7 @@ final class Batcher<Q, R> {
             scheduleCheck();
             return;
         }
-        List<Call<Q, R>> calls = queue;
+        List<ShardCall<Q, R>> calls = queue;
         queue = new ArrayList<>();
         queuedRequests = 0;
         queuedBytes = 0;
@@ -155,10 +155,10 @@ final class Batcher<Q, R> {
 
     /** @param afterwards runs when the attempts of all calls have ended */
     private void send(
-            List<Call<Q, R>> offered, String address, boolean isBatch, boolean followsHint, Runnable afterwards) {
-        List<Call<Q, R>> calls = new ArrayList<>(offered.size());
+            List<ShardCall<Q, R>> offered, String address, boolean isBatch, boolean followsHint, Runnable afterwards) {
+        List<ShardCall<Q, R>> calls = new ArrayList<>(offered.size());
         List<Q> requests = new ArrayList<>(offered.size());
-        for (Call<Q, R> call : offered) {
+        for (ShardCall<Q, R> call : offered) {
             if (address.isEmpty()) {
                 call.failed(Failure.noLeader(shard, "it may be electing one"));
             } else if (call.departs()) {
@@ -173,16 +173,17 @@ final class Batcher<Q, R> {
         sent.accept(requests.size());
         Protocol.Message message = protocol.encode(shard, requests)
                 .sentAs(isBatch, !calls.getFirst().readsOnly());
-        forwarder.send(shard, address, message, () -> calls.stream().allMatch(Call::isAbandonedRead), forwarded -> {
-            String hint = hint(forwarded).orElse("");
-            if (followsHint && !hint.isEmpty() && !hint.equals(address)) {
-                calls.forEach(Call::turnedAway);
-                send(calls, hint, isBatch, false, afterwards);
-            } else {
-                received(calls, requests, address, forwarded);
-                afterwards.run();
-            }
-        });
+        forwarder.send(
+                shard, address, message, () -> calls.stream().allMatch(ShardCall::isAbandonedRead), forwarded -> {
+                    String hint = hint(forwarded).orElse("");
+                    if (followsHint && !hint.isEmpty() && !hint.equals(address)) {
+                        calls.forEach(ShardCall::turnedAway);
+                        send(calls, hint, isBatch, false, afterwards);
+                    } else {
+                        received(calls, requests, address, forwarded);
+                        afterwards.run();
+                    }
+                });
     }
 
     /** Present when the store does not lead and has executed nothing: the leader's address, or an empty string. */
@@ -192,7 +193,7 @@ final class Batcher<Q, R> {
                 : Optional.empty();
     }
 
-    private void received(List<Call<Q, R>> calls, List<Q> requests, String address, Forwarded forwarded) {
+    private void received(List<ShardCall<Q, R>> calls, List<Q> requests, String address, Forwarded forwarded) {
         Optional<List<Result<R>>> results = forwarded instanceof Forwarded.Answered response
                         && hint(forwarded).isEmpty()
                 ? protocol.decode(shard, requests, response, forwarder.nameOf(address))
@@ -204,7 +205,7 @@ final class Batcher<Q, R> {
             return;
         }
         int from = 0;
-        for (Call<Q, R> call : calls) {
+        for (ShardCall<Q, R> call : calls) {
             int to = from + call.pending().size();
             call.ended(results.get().subList(from, to));
             from = to;

@@ -18,7 +18,7 @@ import dev.ashlar.common.Limits;
 /**
  * The client through which requests of both APIs reach the leader of their shard, on this store or on another one.
  *
- * <p>A {@link Call} retries what is safe to retry, a {@link Batcher} puts concurrent calls into one message, and a
+ * <p>A {@link ShardCall} retries what is safe to retry, a {@link Batcher} puts concurrent calls into one message, and a
  * {@link Protocol} translates. Must be called on an event loop. The future completes on the same loop and never fails.
  * Unless this store executes a read itself, that takes {@link Limits#WRITE_TIMEOUT_MS} at most.
  */
@@ -70,14 +70,14 @@ public class LeaderClient {
     public <Q, R> Future<List<Result<R>>> sendAll(
             Protocol<Q, R> protocol, int shard, List<Q> requests, BooleanSupplier isCancelled) {
         LeaderWait wait = new LeaderWait(vertx, Limits.LEADER_WAIT_MS, nanoClock);
-        return start(new Call<>(protocol, shard, requests, isCancelled, wait, this::forward));
+        return start(new ShardCall<>(protocol, shard, requests, isCancelled, wait, this::forward));
     }
 
     /**
      * Executes a request that another store has forwarded: here and once, so that no loop can form. That store retries.
      */
     public <Q, R> Future<Result<R>> serve(Protocol<Q, R> protocol, int shard, Q request) {
-        Call<Q, R> call = new Call<>(
+        ShardCall<Q, R> call = new ShardCall<>(
                 protocol,
                 shard,
                 List.of(request),
@@ -92,14 +92,14 @@ public class LeaderClient {
         return forwarder.leaderOf(shard);
     }
 
-    private <Q, R> Future<List<Result<R>>> start(Call<Q, R> call) {
+    private <Q, R> Future<List<Result<R>>> start(ShardCall<Q, R> call) {
         deadlines.add(call, nanoClock.getAsLong());
         call.attempt();
         return call.results();
     }
 
     @SuppressWarnings("unchecked") // The key holds the protocol, which fixes the types.
-    private <Q, R> void forward(Call<Q, R> call) {
+    private <Q, R> void forward(ShardCall<Q, R> call) {
         boolean isUrgent = !call.pending().isEmpty()
                 && call.protocol().isUrgent(call.pending().getFirst());
         Batcher<Q, R> batcher = (Batcher<Q, R>) batchers.get()

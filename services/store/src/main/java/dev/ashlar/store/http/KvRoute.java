@@ -126,7 +126,8 @@ public class KvRoute {
     private void serve(HttpServerRequest request, KeyScope scope, String key, boolean read) {
         int shards = scope.shards();
         Context context = vertx.getOrCreateContext();
-        Exchange exchange = new Exchange(request, context, scope.keyspace(), key, ShardHash.shardOf(key, shards));
+        PendingRequest exchange =
+                new PendingRequest(request, context, scope.keyspace(), key, ShardHash.shardOf(key, shards));
         if (!read) {
             exchange.fence().ifPresent(fence -> Fences.check(fence, exchange.shard(), shards));
         }
@@ -150,7 +151,7 @@ public class KvRoute {
         }
     }
 
-    private void wait(Exchange exchange, KeyScope scope, Context context, ReadOptions options) {
+    private void wait(PendingRequest exchange, KeyScope scope, Context context, ReadOptions options) {
         WaitingRead.Changes changes = scope.keyspace().isKeyTable()
                 ? (ready, changed, ended) -> feed.listen(exchange.key(), false, context, ready, changed)::close
                 : (ready, changed, ended) -> watches.listen(
@@ -169,7 +170,7 @@ public class KvRoute {
         });
     }
 
-    private void put(Exchange exchange, Precondition precondition) {
+    private void put(PendingRequest exchange, Precondition precondition) {
         HttpServerRequest request = exchange.request();
         long ttlMs = QueryString.parse(request.query(), PUT_PARAMETERS)
                 .durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
@@ -185,7 +186,7 @@ public class KvRoute {
                 exchange::fail);
     }
 
-    private void delete(Exchange exchange, Precondition precondition) {
+    private void delete(PendingRequest exchange, Precondition precondition) {
         QueryString.parse(exchange.request().query(), Set.of());
         writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition));
     }

@@ -75,13 +75,14 @@ public class LeaderReads {
                 })));
     }
 
-    private Exchange exchange(HttpServerRequest request, String name, int shard) {
-        Exchange exchange = new Exchange(request, vertx.getOrCreateContext(), KeyspaceRef.KEY_TABLE, name, shard);
+    private PendingRequest exchange(HttpServerRequest request, String name, int shard) {
+        PendingRequest exchange =
+                new PendingRequest(request, vertx.getOrCreateContext(), KeyspaceRef.KEY_TABLE, name, shard);
         deadlines.add(exchange, System.nanoTime());
         return exchange;
     }
 
-    private void answer(Exchange asked, Replica replica, String found) {
+    private void answer(PendingRequest asked, Replica replica, String found) {
         if (asked.claim()) {
             asked.head(200, membership.name(), replica.kv().revision())
                     .headers()

@@ -16,7 +16,7 @@ import io.vertx.core.net.impl.VertxHandler;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-import dev.ashlar.access.answer.Freshness;
+import dev.ashlar.access.answer.CacheHeaders;
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.load.ConcurrencyLimit;
@@ -207,7 +207,9 @@ class PlainRequests implements Shortcut.Taker {
                     .append(status)
                     .append(' ')
                     .append(HttpResponseStatus.valueOf(status).reasonPhrase());
-            return head.append(Freshness.lines()).append("\r\nAshlar-Shard: ").append(shard);
+            return head.append(CacheHeaders.lines())
+                    .append("\r\nAshlar-Shard: ")
+                    .append(shard);
         }
 
         final StringBuilder served(int status, String store, long revision) {

@@ -60,24 +60,24 @@ public class Reads {
 
     /** Answers from a replica that is as fresh as was asked for; what it throws is a fault of the disk. */
     interface Source {
-        void answer(Exchange exchange, ReadOptions options, Replica replica) throws IOException;
+        void answer(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
     }
 
     /** @param isKey whether the read is of the exchange's key, which a follower may serve */
-    private record Read(Exchange exchange, ReadOptions options, Source source, boolean isKey) {}
+    private record Read(PendingRequest exchange, ReadOptions options, Source source, boolean isKey) {}
 
     /** Reads the exchange's key. On the event loop of the request. */
-    void read(Exchange exchange, ReadOptions options) {
+    void read(PendingRequest exchange, ReadOptions options) {
         send(new Read(exchange, options, this::item, true));
     }
 
     /** Reads something else of the exchange's shard, which the leader answers. On the event loop of the request. */
-    void read(Exchange exchange, ReadOptions options, Source source) {
+    void read(PendingRequest exchange, ReadOptions options, Source source) {
         send(new Read(exchange, options, source, false));
     }
 
     private void send(Read read) {
-        Exchange exchange = read.exchange();
+        PendingRequest exchange = read.exchange();
         exchange.send(leader, protocol, read, served -> served.value()
                 .ifPresent(response -> Relay.respond(exchange, response)));
     }
@@ -154,7 +154,7 @@ public class Reads {
     }
 
     private boolean serveAsFollower(Read read, Replica replica) {
-        Exchange exchange = read.exchange();
+        PendingRequest exchange = read.exchange();
         if (exchange.isAnswered()) {
             return true;
         }
@@ -176,7 +176,7 @@ public class Reads {
         return false;
     }
 
-    private void stale(Exchange exchange, ReadOptions options, Replica replica, Source source) {
+    private void stale(PendingRequest exchange, ReadOptions options, Replica replica, Source source) {
         long ageMs = replica.group().stalenessMs();
         if (ageMs > options.maxStalenessMs()) {
             exchange.fail(new ApiException(
@@ -190,7 +190,7 @@ public class Reads {
         }
     }
 
-    private void serve(Exchange exchange, ReadOptions options, Replica replica, Source source) {
+    private void serve(PendingRequest exchange, ReadOptions options, Replica replica, Source source) {
         if (exchange.isAnswered()) {
             return;
         }
@@ -207,7 +207,7 @@ public class Reads {
         }
     }
 
-    private void item(Exchange exchange, ReadOptions options, Replica replica) throws IOException {
+    private void item(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException {
         if (isClosed(exchange, replica)) {
             exchange.fail(KeyTableStatus.closedError());
         } else {
@@ -219,13 +219,13 @@ public class Reads {
         }
     }
 
-    private static boolean isClosed(Exchange exchange, Replica replica) {
+    private static boolean isClosed(PendingRequest exchange, Replica replica) {
         return replica.kv().keyTable().isClosed()
                 && exchange.keyspace().isKeyTable()
                 && !exchange.request().headers().contains(Headers.RESTORE);
     }
 
-    private void answer(Exchange exchange, ReadOptions options, Replica replica, Optional<Item> found) {
+    private void answer(PendingRequest exchange, ReadOptions options, Replica replica, Optional<Item> found) {
         CharSequence consistency = options.stale() ? Headers.STALE : Headers.LINEARIZABLE;
         if (found.isEmpty()) {
             if (exchange.parks(404)) {

@@ -25,7 +25,7 @@ final class Relay {
         return new Protocol.Message(request.method(), request.uri(), headers, null);
     }
 
-    static void respond(Exchange exchange, Forwarded.Answered response) {
+    static void respond(PendingRequest exchange, Forwarded.Answered response) {
         if (exchange.parks(response.status()) || !exchange.claim()) {
             return;
         }

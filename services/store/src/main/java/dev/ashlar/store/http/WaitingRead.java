@@ -18,7 +18,7 @@ import io.vertx.core.Vertx;
 final class WaitingRead {
     /** Reads, for one exchange. */
     interface Reader {
-        void read(Exchange exchange);
+        void read(PendingRequest exchange);
     }
 
     /** Source of the changes of the key. */
@@ -33,7 +33,7 @@ final class WaitingRead {
     private final Vertx vertx;
     private final Reader reader;
     private final ReadOptions options;
-    private Exchange exchange;
+    private PendingRequest exchange;
     private Runnable stopListening = () -> {};
 
     /** No timer has a negative number, so a read whose listener was refused cancels none. */
@@ -43,7 +43,7 @@ final class WaitingRead {
     private boolean changed;
     private boolean timeIsOver;
 
-    private WaitingRead(Vertx vertx, Exchange first, ReadOptions options, Reader reader) {
+    private WaitingRead(Vertx vertx, PendingRequest first, ReadOptions options, Reader reader) {
         this.vertx = vertx;
         this.exchange = first;
         this.options = options;
@@ -56,7 +56,8 @@ final class WaitingRead {
      * @param once reads for {@code first}, which has its deadline already
      * @param reader reads for those after it
      */
-    static void start(Vertx vertx, Changes changes, Exchange first, ReadOptions options, Reader once, Reader reader) {
+    static void start(
+            Vertx vertx, Changes changes, PendingRequest first, ReadOptions options, Reader once, Reader reader) {
         WaitingRead waiting = new WaitingRead(vertx, first, options, reader);
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);

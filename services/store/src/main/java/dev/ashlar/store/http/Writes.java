@@ -34,11 +34,11 @@ public class Writes {
         this.commands = commands;
     }
 
-    void write(Exchange exchange, KvCommand command) {
+    void write(PendingRequest exchange, KvCommand command) {
         write(exchange, command, System.nanoTime());
     }
 
-    private void write(Exchange exchange, KvCommand command, long beganNanos) {
+    private void write(PendingRequest exchange, KvCommand command, long beganNanos) {
         CommandCall call;
         try {
             call = new CommandCall(command, exchange.idempotencyKey(), exchange.fence(), exchange.keyspace());
@@ -49,7 +49,7 @@ public class Writes {
         exchange.send(leader, commands, call, served -> respond(exchange, command, beganNanos, served));
     }
 
-    private void respond(Exchange exchange, KvCommand command, long beganNanos, Result.Served<KvResult> served) {
+    private void respond(PendingRequest exchange, KvCommand command, long beganNanos, Result.Served<KvResult> served) {
         switch (served.value()) {
             case KvResult.Rejected rejected -> exchange.fail(rejected.code(), rejected.detail());
             case KvResult.PreconditionFailed failed -> preconditionFailed(exchange, command, beganNanos, failed);
@@ -85,7 +85,7 @@ public class Writes {
     }
 
     private void preconditionFailed(
-            Exchange exchange, KvCommand command, long beganNanos, KvResult.PreconditionFailed failed) {
+            PendingRequest exchange, KvCommand command, long beganNanos, KvResult.PreconditionFailed failed) {
         if (exchange.isAnswered()) {
             return;
         }

@@ -23,7 +23,7 @@ import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.common.disk.StartRefusedException;
-import dev.ashlar.node.config.Versions;
+import dev.ashlar.node.config.ReportedVersion;
 import dev.ashlar.node.stop.RunMarker;
 import dev.ashlar.node.stop.SafeStop;
 import dev.ashlar.raft.HostOptions;
@@ -345,6 +345,6 @@ public class StoreNode {
 
     /** The version that this process reports. */
     String version() {
-        return Versions.of(config.version());
+        return ReportedVersion.of(config.version());
     }
 }

@@ -40,7 +40,7 @@ public class ReadyState {
     private final Membership membership;
     private final ClusterMap map;
     private final Replicas replicas;
-    private final Progress progress = new Progress();
+    private final StallDetector progress = new StallDetector();
     private volatile boolean ready;
 
     @Inject
@@ -80,16 +80,16 @@ public class ReadyState {
         return replicas.open() && !map.state().map().isEmpty();
     }
 
-    private List<Progress.Position> positions() {
+    private List<StallDetector.Position> positions() {
         return placedShards().stream()
                 .map(shard -> Optional.ofNullable(replicas.of(shard))
-                        .map(replica -> new Progress.Position(
+                        .map(replica -> new StallDetector.Position(
                                 shard,
                                 !replica.leaderNode().isEmpty(),
                                 replica.lagEntries(),
                                 replica.group().status().appliedIndex(),
                                 replica.group().snapshotBytes()))
-                        .orElseGet(() -> new Progress.Position(shard, false, 0, -1, 0)))
+                        .orElseGet(() -> new StallDetector.Position(shard, false, 0, -1, 0)))
                 .toList();
     }
 
@@ -120,7 +120,7 @@ public class ReadyState {
             reasons.add("shard " + shard + ": the replica is not running yet");
         } else if (replica.leaderNode().isEmpty()) {
             reasons.add("shard " + shard + ": no leader");
-        } else if (replica.lagEntries() > Progress.LAG_ENTRIES_MAX) {
+        } else if (replica.lagEntries() > StallDetector.LAG_ENTRIES_MAX) {
             reasons.add("shard " + shard + ": " + replica.lagEntries() + " entries behind");
         }
     }

@@ -25,7 +25,7 @@ import dev.ashlar.store.kv.KvSubmission;
  * proposes a bounded number of commands, and the next round follows as soon as those are applied, so a shard falls
  * behind only if its log does. The time is that of the shard ({@link dev.ashlar.store.replica.LeaderClock}): a new
  * leader never expires anything early. A repeated or late proposal does nothing, since the command names the revision
- * that it is meant for. {@link Proposals} chooses the commands, and says why one may come before its time. The leases of
+ * that it is meant for. {@link ExpiryProposals} chooses the commands, and says why one may come before its time. The leases of
  * the keyspaces have their turn behind the shards.
  */
 @Singleton
@@ -77,7 +77,7 @@ public class ExpiryLoop {
         }
         try {
             long nowMs = replica.nowMs();
-            List<KvCommand> due = Proposals.of(replica.kv(), nowMs, PROPOSALS_MAX);
+            List<KvCommand> due = ExpiryProposals.of(replica.kv(), nowMs, PROPOSALS_MAX);
             RoundResults results = new RoundResults(due.size());
             for (KvCommand command : due) {
                 replica.group().submit(KvSubmission.of(command, nowMs, Optional.empty(), results));

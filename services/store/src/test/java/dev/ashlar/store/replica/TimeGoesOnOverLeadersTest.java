@@ -88,27 +88,27 @@ class TimeGoesOnOverLeadersTest {
             round();
         }
         assertThat(livedMs).isBetween(TTL_MS, TTL_MS + 2 * ROUND_MS);
-        assertThat(index).as("entries of the log").isLessThanOrEqualTo(2 + TTL_MS / Proposals.STAMP_MS);
+        assertThat(index).as("entries of the log").isLessThanOrEqualTo(2 + TTL_MS / ExpiryProposals.STAMP_MS);
     }
 
     @Test
     void withoutATimeToLiveNothingIsWritten() throws IOException {
         apply(put("k", 0));
         nanos.addAndGet(TTL_MS * 1_000_000);
-        assertThat(Proposals.of(kv, clock.nowMs(term), 10)).isEmpty();
+        assertThat(ExpiryProposals.of(kv, clock.nowMs(term), 10)).isEmpty();
     }
 
     @Test
     void whoWritesTellsTheTimeAnyway() throws IOException {
         apply(put("k", TTL_MS));
         nanos.addAndGet(TTL_MS / 2 * 1_000_000);
-        assertThat(Proposals.of(kv, clock.nowMs(term), 10)).hasSize(1);
+        assertThat(ExpiryProposals.of(kv, clock.nowMs(term), 10)).hasSize(1);
         apply(put("other", 0));
-        assertThat(Proposals.of(kv, clock.nowMs(term), 10)).isEmpty();
+        assertThat(ExpiryProposals.of(kv, clock.nowMs(term), 10)).isEmpty();
     }
 
     private void round() throws IOException {
-        for (KvCommand proposed : Proposals.of(kv, clock.nowMs(term), 10)) {
+        for (KvCommand proposed : ExpiryProposals.of(kv, clock.nowMs(term), 10)) {
             apply(proposed);
         }
     }

@@ -7,7 +7,7 @@ import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Parser;
 import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.cli.syntax.Usage;
-import dev.ashlar.cli.syntax.WrongSyntax;
+import dev.ashlar.cli.syntax.UsageException;
 import dev.ashlar.client.error.AshlarException;
 
 /** The `ashlar` command. Also callable in-process by {@link #run}, which never ends the JVM. */
@@ -35,7 +35,7 @@ public final class Main {
         try {
             exit = execute(terminal, List.of(args));
             terminal.out().flush();
-        } catch (WrongSyntax wrong) {
+        } catch (UsageException wrong) {
             terminal.err().println(Usage.line(wrong.syntax()));
             exit = tell(
                     terminal,

@@ -230,7 +230,7 @@ public final class Call {
     }
 
     /** The way of a stream's responses to the codec. */
-    private final class Responses implements AnswerStream {
+    private final class Responses implements MessageStream {
         @Override
         public void send(byte[] response) {
             codec.send(response);

@@ -81,7 +81,7 @@ final class Calls {
         try {
             return switch (method.by()) {
                 case LEADER -> byLeader(method, request, caller);
-                case WAITING -> new Queues(new SubCalls(vertx, backend, caller, request)).answer(request);
+                case WAITING -> new LocksAndElections(new SubCalls(vertx, backend, caller, request)).answer(request);
                 case ANY_STORE -> here(method, request, caller);
                 case STREAM -> Future.failedFuture(EtcdError.NOT_SERVED.exception());
             };

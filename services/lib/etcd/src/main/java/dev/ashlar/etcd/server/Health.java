@@ -24,7 +24,7 @@ import dev.ashlar.etcd.state.EtcdError;
 final class Health {
     private final Backend backend;
     /** The open calls of {@code Health/Watch}, with the status that each was told last. */
-    private final Map<AnswerStream, ServingStatus> watches = new HashMap<>();
+    private final Map<MessageStream, ServingStatus> watches = new HashMap<>();
 
     Health(Backend backend) {
         this.backend = backend;
@@ -57,7 +57,7 @@ final class Health {
     }
 
     /** Begins a call of {@code Health/Watch}. Throws when there are too many streams. */
-    void watch(Message request, Caller caller, AnswerStream client) {
+    void watch(Message request, Caller caller, MessageStream client) {
         Runnable release = backend.load().strangers().stream();
         tell(client, isKnown(request) ? status() : ServingStatus.SERVICE_UNKNOWN);
         caller.gone().onComplete(left -> {
@@ -70,7 +70,7 @@ final class Health {
         return backend.problem().isEmpty() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
-    private void tell(AnswerStream client, ServingStatus status) {
+    private void tell(MessageStream client, ServingStatus status) {
         if (watches.put(client, status) != status) {
             client.send(response(status).toByteArray());
         }
@@ -78,7 +78,7 @@ final class Health {
 
     /** Tells the watches when the status has changed. Must be called now and then. */
     void check() {
-        for (Map.Entry<AnswerStream, ServingStatus> watch : Map.copyOf(watches).entrySet()) {
+        for (Map.Entry<MessageStream, ServingStatus> watch : Map.copyOf(watches).entrySet()) {
             if (watch.getValue() != ServingStatus.SERVICE_UNKNOWN
                     && !watch.getKey().isFull()) {
                 tell(watch.getKey(), status());

@@ -26,7 +26,7 @@ final class KeepAlives implements StreamCalls.Requests {
 
     private final Backend backend;
     private final Caller caller;
-    private final AnswerStream answers;
+    private final MessageStream answers;
     private final Promise<Void> over = Promise.promise();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final Deque<Future<byte[]>> underWay = new ArrayDeque<>();
@@ -34,7 +34,7 @@ final class KeepAlives implements StreamCalls.Requests {
     private boolean isProceeding;
 
     /** Throws an {@link EtcdException} when there are too many streams. */
-    KeepAlives(Backend backend, Caller caller, AnswerStream answers) {
+    KeepAlives(Backend backend, Caller caller, MessageStream answers) {
         this.backend = backend;
         this.caller = caller;
         this.answers = answers;

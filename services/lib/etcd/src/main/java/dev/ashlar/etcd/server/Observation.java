@@ -24,10 +24,10 @@ final class Observation {
     private final Backend backend;
     private final SubCalls calls;
     private final ByteString election;
-    private final AnswerStream answers;
+    private final MessageStream answers;
     private final Promise<Void> failed = Promise.promise();
 
-    private Observation(Backend backend, SubCalls calls, ByteString election, AnswerStream answers) {
+    private Observation(Backend backend, SubCalls calls, ByteString election, MessageStream answers) {
         this.backend = backend;
         this.calls = calls;
         this.election = election;
@@ -35,14 +35,14 @@ final class Observation {
     }
 
     /** Observes an election until that fails, or until the client has gone. */
-    static Future<Void> run(Backend backend, SubCalls calls, ByteString election, AnswerStream answers) {
+    static Future<Void> run(Backend backend, SubCalls calls, ByteString election, MessageStream answers) {
         Observation observation = new Observation(backend, calls, election, answers);
         observation.next();
         return observation.failed.future();
     }
 
     private void next() {
-        calls.ask(Method.RANGE, Queues.oldest(election))
+        calls.ask(Method.RANGE, LocksAndElections.oldest(election))
                 .compose(answer -> {
                     RangeResponse found = (RangeResponse) answer;
                     long revision = found.getHeader().getRevision();
@@ -56,8 +56,8 @@ final class Observation {
     private Future<Void> awaitFirst(long revision) {
         List<KeyValue> first = new ArrayList<>();
         WatchCreateRequest.Builder candidates = WatchCreateRequest.newBuilder()
-                .setKey(Queues.begin(election))
-                .setRangeEnd(Queues.end(election))
+                .setKey(LocksAndElections.begin(election))
+                .setRangeEnd(LocksAndElections.end(election))
                 .setStartRevision(revision + 1);
         return calls.watch(candidates, event -> {
                     if (event.getType() == Event.EventType.PUT) {

@@ -33,14 +33,14 @@ final class RangeStream {
     private final Backend backend;
     private final SubCalls calls;
     private final Caller caller;
-    private final AnswerStream answers;
+    private final MessageStream answers;
     private final Promise<Void> ended = Promise.promise();
     /** Newest revision when the stream began. */
     private long revision;
 
     private long sent;
 
-    private RangeStream(Backend backend, SubCalls calls, Caller caller, AnswerStream answers) {
+    private RangeStream(Backend backend, SubCalls calls, Caller caller, MessageStream answers) {
         this.backend = backend;
         this.calls = calls;
         this.caller = caller;
@@ -49,7 +49,7 @@ final class RangeStream {
 
     /** Sends all parts. Fails when the client has gone. */
     static Future<Void> run(
-            Backend backend, SubCalls calls, Caller caller, RangeRequest request, AnswerStream answers) {
+            Backend backend, SubCalls calls, Caller caller, RangeRequest request, MessageStream answers) {
         boolean byKey = request.getSortTarget() == SortTarget.KEY;
         if (request.getSortOrder() == SortOrder.DESCEND || (request.getSortOrder() == SortOrder.ASCEND && !byKey)) {
             return Future.failedFuture(EtcdError.STREAM_NOT_SORTED.exception());

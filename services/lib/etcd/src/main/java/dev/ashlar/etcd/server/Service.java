@@ -50,7 +50,7 @@ final class Service {
     }
 
     /** Throws an {@link dev.ashlar.etcd.state.EtcdException} when there are too many streams. */
-    StreamCalls.Requests openStream(Call call, Method method, AnswerStream responses) {
+    StreamCalls.Requests openStream(Call call, Method method, MessageStream responses) {
         streams.add(call);
         call.caller().gone().onComplete(left -> streams.remove(call));
         return method == Method.HEALTH_WATCH

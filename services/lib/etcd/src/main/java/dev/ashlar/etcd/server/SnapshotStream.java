@@ -26,20 +26,20 @@ final class SnapshotStream extends OutputStream {
 
     private final Context loop;
     private final SubCalls calls;
-    private final AnswerStream answers;
+    private final MessageStream answers;
     /** One permit for the part that may be sent next. */
     private final Semaphore room = new Semaphore(1);
 
     private volatile boolean isOver;
 
-    private SnapshotStream(Context loop, SubCalls calls, AnswerStream answers) {
+    private SnapshotStream(Context loop, SubCalls calls, MessageStream answers) {
         this.loop = loop;
         this.calls = calls;
         this.answers = answers;
     }
 
     /** Sends all parts. Fails when the client has gone, or may not read any more. */
-    static Future<Void> run(Context loop, Backend backend, SubCalls calls, Caller caller, AnswerStream answers) {
+    static Future<Void> run(Context loop, Backend backend, SubCalls calls, Caller caller, MessageStream answers) {
         SnapshotStream stream = new SnapshotStream(loop, calls, answers);
         caller.gone().onComplete(left -> stream.stop());
         return backend.snapshot(caller, new BufferedOutputStream(stream, PART_BYTES));

@@ -52,7 +52,7 @@ final class StreamCalls {
     }
 
     /** Begins a call. Throws an {@link EtcdException} when there are too many. */
-    Requests open(Method method, Caller caller, AnswerStream answers) {
+    Requests open(Method method, Caller caller, MessageStream answers) {
         return switch (method) {
             case WATCH -> watch(caller, answers);
             case LEASE_KEEP_ALIVE -> new KeepAlives(backend, caller, answers);
@@ -84,7 +84,7 @@ final class StreamCalls {
         Future<Void> to(Message request, SubCalls calls);
     }
 
-    private Requests one(Caller caller, AnswerStream answers, Answering answering) {
+    private Requests one(Caller caller, MessageStream answers, Answering answering) {
         return request -> answered(caller, request, answering)
                 .onSuccess(all -> answers.end(Optional.empty()))
                 .onFailure(cause -> answers.end(Optional.of(Refusals.errorOf(cause))));
@@ -109,7 +109,7 @@ final class StreamCalls {
 
     // ---- Watches
 
-    private Requests watch(Caller caller, AnswerStream answers) {
+    private Requests watch(Caller caller, MessageStream answers) {
         WatchStream stream = streams.open(caller, vertx.getOrCreateContext(), new WatchStream.Out() {
             @Override
             public void send(WatchResponse answer) {

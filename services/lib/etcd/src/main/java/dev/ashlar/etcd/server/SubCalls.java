@@ -80,11 +80,11 @@ final class SubCalls {
      * client has gone. One watch at a time.
      */
     Future<Void> watch(WatchCreateRequest.Builder keys, Predicate<Event> isLast) {
-        return watch(keys, isLast, AnswerStream.NONE);
+        return watch(keys, isLast, MessageStream.NONE);
     }
 
     /** The same for a call that sends answers to its client meanwhile: a client that does not read them holds it up. */
-    Future<Void> watch(WatchCreateRequest.Builder keys, Predicate<Event> isLast, AnswerStream answers) {
+    Future<Void> watch(WatchCreateRequest.Builder keys, Predicate<Event> isLast, MessageStream answers) {
         Promise<Void> ended = Promise.promise();
         watched = ended;
         if (caller.gone().isComplete()) {

@@ -19,7 +19,7 @@ import dev.ashlar.etcd.proto.SavedLease;
 
 /**
  * The restore of a keyspace from a running etcd, in the steps that {@code ashlar migrate} sends. The keyspace is closed as during
- * any {@link Restore}, and keeps its own revision until the cutover.
+ * any {@link KeyspaceRestorer}, and keeps its own revision until the cutover.
  *
  * <ol>
  *   <li>The copy has the keys as they were at a <em>base revision</em>, and every later change with its history. A key arrives

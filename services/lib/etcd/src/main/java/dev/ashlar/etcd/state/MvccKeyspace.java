@@ -94,7 +94,7 @@ public final class MvccKeyspace extends WritableKeyspace {
     private Message restore(Restoration part, long nowMs) throws IOException {
         return part.hasCopy()
                 ? new EtcdCopy(this, sequencer).apply(part.getCopy(), nowMs)
-                : restored(part, new Restore(this, sequencer).restore(part, auth(), nowMs));
+                : restored(part, new KeyspaceRestorer(this, sequencer).restore(part, auth(), nowMs));
     }
 
     /** Changes of a request. */

@@ -142,8 +142,8 @@ class CallTest {
         PortClient.await("the watches to end", () -> backend.load().watches() == 0);
         RangeResponse queue = RangeResponse.parseFrom(client.grpc("/etcdserverpb.KV/Range")
                 .finish(RangeRequest.newBuilder()
-                        .setKey(Queues.begin(KEY))
-                        .setRangeEnd(Queues.end(KEY))
+                        .setKey(LocksAndElections.begin(KEY))
+                        .setRangeEnd(LocksAndElections.end(KEY))
                         .build())
                 .next());
         assertThat(queue.getCount()).as("the waiter has left the queue").isEqualTo(1);

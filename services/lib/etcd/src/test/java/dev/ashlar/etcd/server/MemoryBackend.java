@@ -24,7 +24,7 @@ import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.call.Work;
+import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
@@ -91,10 +91,10 @@ final class MemoryBackend implements Backend {
         Applied applied;
         synchronized (keyspace) {
             try {
-                Optional<KeyspaceCommand.Builder> command = Work.command(request);
+                Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
                 applied = command.isPresent()
                         ? keyspace.apply(command.get().build(), 0)
-                        : Work.read(Keyspace.view(table, 0), request, 0);
+                        : RequestMapper.read(Keyspace.view(table, 0), request, 0);
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
             }

@@ -16,7 +16,7 @@ import dev.ashlar.etcd.watch.EventPart;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A client that reads one answer at a time. */
-final class ReadAnswers implements AnswerStream {
+final class ReadAnswers implements MessageStream {
     private static final long PATIENCE_S = 10;
 
     private final Context loop;

@@ -22,7 +22,7 @@ import dev.ashlar.raft.Member;
  *   <li>Write the last batch again and sync it: after a failed sync before the process ended, the page cache may show
  *       data that is not on the disk.
  *   <li>Begin a new batch, and sync its BEGIN alone before the other records. The number after a gap is then known if
- *       the batch is torn (see {@link Recovery}).
+ *       the batch is torn (see {@link LogRecovery}).
  *   <li>Delete everything after the tail, and the old segments that the last process released but did not recycle.
  * </ol>
  */
@@ -51,7 +51,7 @@ final class LogOpening {
             return replicas;
         }
         List<Segment> segments = new SegmentFiles(dir, new Disk()).openAll();
-        try (Recovery recovery = new Recovery(segments)) {
+        try (LogRecovery recovery = new LogRecovery(segments)) {
             recovery.run();
             recovery.replay().locals().forEach(replicas::put);
             return replicas;
@@ -65,7 +65,7 @@ final class LogOpening {
     /** @param nodeId the node whose replicas the log may contain; empty for any node */
     SharedLog run(String nodeId) throws IOException {
         List<Segment> segments = files.openAll();
-        try (Recovery recovery = new Recovery(segments)) {
+        try (LogRecovery recovery = new LogRecovery(segments)) {
             recovery.run();
             refuseForeignLog(nodeId, recovery.replay().locals());
             Map<Integer, StoredGroup> stored = segments.isEmpty()
@@ -73,7 +73,7 @@ final class LogOpening {
                     : recovery.replay().stored(segments.getFirst());
             Segment spare = dropUnused(recovery, segments);
             Map<Integer, EntryIndex> groups = recovery.replay().live();
-            Recovery.Tail tail = recovery.tail();
+            LogRecovery.Tail tail = recovery.tail();
             if (tail != null) {
                 rewriteLastBatch(tail);
             }
@@ -108,8 +108,8 @@ final class LogOpening {
     }
 
     /** Begins the first batch. Returns true when the batch is in the spare segment. */
-    private boolean begin(LogWriter writer, Recovery recovery, Segment spare) throws IOException {
-        Recovery.Tail tail = recovery.tail();
+    private boolean begin(LogWriter writer, LogRecovery recovery, Segment spare) throws IOException {
+        LogRecovery.Tail tail = recovery.tail();
         long batch = recovery.newestBatch() + 1;
         if (tail != null && writer.begin(tail.segment(), tail.offset(), batch, tail.offset(), false)) {
             return false;
@@ -132,7 +132,7 @@ final class LogOpening {
         return files.create(number, (int) options.segmentBytes());
     }
 
-    private Segment dropUnused(Recovery recovery, List<Segment> segments) throws IOException {
+    private Segment dropUnused(LogRecovery recovery, List<Segment> segments) throws IOException {
         Segment spare = recovery.spare();
         for (Segment segment : segments.reversed()) {
             if (segment != spare && !recovery.used().contains(segment)) {
@@ -146,7 +146,7 @@ final class LogOpening {
         return spare;
     }
 
-    private void rewriteLastBatch(Recovery.Tail tail) throws IOException {
+    private void rewriteLastBatch(LogRecovery.Tail tail) throws IOException {
         Segment segment = tail.segment();
         ByteBuffer bytes = ByteBuffer.allocateDirect(tail.offset() - tail.lastBatch());
         while (bytes.hasRemaining() && segment.channel.read(bytes, tail.lastBatch() + (long) bytes.position()) >= 0) {}

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * Writes the end of the log: the open batch, the batches being synced, and the segments that contain them.
  *
  * <p>Sealing a batch begins the next one directly behind it. The sync thread can thus write the next BEGIN as soon as
- * the sealed batch is durable, without a sync for it. {@link Recovery} uses this BEGIN to tell damage from a torn
+ * the sealed batch is durable, without a sync for it. {@link LogRecovery} uses this BEGIN to tell damage from a torn
  * write.
  */
 final class LogWriter {

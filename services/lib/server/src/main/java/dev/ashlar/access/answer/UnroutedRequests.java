@@ -30,7 +30,7 @@ public final class UnroutedRequests {
             routing.next();
             return;
         }
-        Freshness.set(response);
+        CacheHeaders.set(response);
         ProblemAnswer.discardBody(routing.vertx(), routing.request());
         ProblemAnswer.send(
                 routing.request(), status == 404 ? nothingHere(routing.request()) : notValid(routing.failure()));

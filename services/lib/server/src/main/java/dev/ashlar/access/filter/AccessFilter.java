@@ -12,7 +12,7 @@ import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 
-import dev.ashlar.access.answer.Freshness;
+import dev.ashlar.access.answer.CacheHeaders;
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.access.token.TokenTable;
@@ -165,7 +165,7 @@ public final class AccessFilter {
     /** The first route. */
     public void handle(RoutingContext routing) {
         HttpServerRequest request = routing.request();
-        Freshness.set(request.response());
+        CacheHeaders.set(request.response());
         try {
             oneHost(request);
             String path = path(routing);

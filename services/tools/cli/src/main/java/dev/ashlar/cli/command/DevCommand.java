@@ -9,9 +9,9 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.dev.DataDirectory;
 import dev.ashlar.cli.dev.DefaultEtcd;
 import dev.ashlar.cli.dev.DevCluster;
+import dev.ashlar.cli.dev.DevDirectory;
 import dev.ashlar.cli.dev.DevLayout;
 import dev.ashlar.cli.dev.DevOptions;
 import dev.ashlar.cli.dev.PortPlan;
@@ -77,7 +77,7 @@ public final class DevCommand implements Command {
         etcd = given.has("--etcd");
         options();
         Map<Service, List<String>> programs = ServicePrograms.of(root.terminal(), nativeExecutables);
-        try (DataDirectory directory = DataDirectory.open(data)) {
+        try (DevDirectory directory = DevDirectory.open(data)) {
             if (!fresh && !given.has("--shards")) {
                 shards = directory.layout().map(DevLayout::shards).orElse(shards);
             }

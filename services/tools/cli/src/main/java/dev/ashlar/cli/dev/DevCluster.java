@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
-import dev.ashlar.cli.dev.DataDirectory.Survivor;
+import dev.ashlar.cli.dev.DevDirectory.Survivor;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
@@ -22,10 +22,10 @@ public final class DevCluster {
     private static final long SURVIVOR_SECONDS_MAX = 25;
 
     private final DevOptions options;
-    private final DataDirectory directory;
+    private final DevDirectory directory;
     private final PrintStream out;
 
-    public DevCluster(DevOptions options, DataDirectory directory, PrintStream out) {
+    public DevCluster(DevOptions options, DevDirectory directory, PrintStream out) {
         this.options = options;
         this.directory = directory;
         this.out = out;

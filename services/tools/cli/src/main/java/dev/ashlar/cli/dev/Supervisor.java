@@ -41,7 +41,7 @@ public final class Supervisor {
     private record Start(long atNanos, Child child) {}
 
     private final DevOptions options;
-    private final DataDirectory directory;
+    private final DevDirectory directory;
     private final PrintStream out;
     private final Probe probe = new Probe();
     private final Guard guard;
@@ -54,7 +54,7 @@ public final class Supervisor {
     private int leadersShown = -1;
     private boolean stopping;
 
-    public Supervisor(DevOptions options, List<ProcessSpec> plan, DataDirectory directory, PrintStream out)
+    public Supervisor(DevOptions options, List<ProcessSpec> plan, DevDirectory directory, PrintStream out)
             throws IOException {
         this.options = options;
         this.directory = directory;

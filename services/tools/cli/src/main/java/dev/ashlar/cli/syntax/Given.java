@@ -63,7 +63,7 @@ public final class Given {
         try {
             return text == null ? null : Long.valueOf(text);
         } catch (NumberFormatException notANumber) {
-            throw new WrongSyntax(syntax, name + " takes a whole number, not '" + text + "'");
+            throw new UsageException(syntax, name + " takes a whole number, not '" + text + "'");
         }
     }
 
@@ -71,7 +71,7 @@ public final class Given {
     public int whole(String name) {
         long number = number(name);
         if (number != (int) number) {
-            throw new WrongSyntax(syntax, name + " is too large: " + number);
+            throw new UsageException(syntax, name + " is too large: " + number);
         }
         return (int) number;
     }

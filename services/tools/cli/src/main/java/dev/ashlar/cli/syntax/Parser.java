@@ -124,7 +124,7 @@ public final class Parser {
     private int setFlag(Syntax.Option option, String value) {
         boolean isTrue = value.equalsIgnoreCase("true");
         if (!isTrue && !value.equalsIgnoreCase("false")) {
-            throw new WrongSyntax(syntax, option.name() + " takes no value");
+            throw new UsageException(syntax, option.name() + " takes no value");
         }
         return isTrue ? set(option, "") : 0;
     }
@@ -163,7 +163,7 @@ public final class Parser {
     private int set(Syntax.Option option, String value) {
         Given to = syntax.find(option.name()) == option ? given : commonGiven;
         if (!option.flag() && !option.many() && !seen.add(option.name())) {
-            throw new WrongSyntax(syntax, option.name() + " is given twice");
+            throw new UsageException(syntax, option.name() + " is given twice");
         }
         to.add(option.name(), value);
         return 0;
@@ -172,7 +172,7 @@ public final class Parser {
     private String next(List<String> line, int at, Syntax.Option option) {
         String value = at + 1 < line.size() ? line.get(at + 1) : "--";
         if (value.equals("--") || find(value) != null) {
-            throw new WrongSyntax(syntax, option.name() + " needs a value: " + option.name() + " " + option.label());
+            throw new UsageException(syntax, option.name() + " needs a value: " + option.name() + " " + option.label());
         }
         return value;
     }
@@ -196,7 +196,8 @@ public final class Parser {
             instead = "keys and values that begin with a dash go after --, as in: ashlar " + syntax.name() + " -- "
                     + shown(word);
         }
-        throw new WrongSyntax(syntax, "there is no option " + shown(name) + (instead.isEmpty() ? "" : "; " + instead));
+        throw new UsageException(
+                syntax, "there is no option " + shown(name) + (instead.isEmpty() ? "" : "; " + instead));
     }
 
     private String nearest(String name) {
@@ -229,7 +230,7 @@ public final class Parser {
         int next = 0;
         for (Syntax.Argument argument : syntax.arguments()) {
             if (next == words.size() && argument.required()) {
-                throw new WrongSyntax(syntax, argument.label() + " is missing");
+                throw new UsageException(syntax, argument.label() + " is missing");
             }
             int end = argument.many() ? words.size() : Math.min(next + 1, words.size());
             for (; next < end; next++) {
@@ -237,14 +238,14 @@ public final class Parser {
             }
         }
         if (next < words.size()) {
-            throw new WrongSyntax(syntax, "'" + words.get(next) + "' is an unexpected argument");
+            throw new UsageException(syntax, "'" + words.get(next) + "' is an unexpected argument");
         }
     }
 
     private void complete() {
         for (Syntax.Option option : syntax.options()) {
             if (option.required() && !given.has(option.name())) {
-                throw new WrongSyntax(syntax, option.name() + " is missing");
+                throw new UsageException(syntax, option.name() + " is missing");
             }
         }
     }

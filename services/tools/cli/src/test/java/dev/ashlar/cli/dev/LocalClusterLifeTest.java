@@ -63,7 +63,7 @@ class LocalClusterLifeTest {
         List<ProcessSpec> plan = ProcessPlan.of(options, programs());
         CountDownLatch ready = new CountDownLatch(1);
         List<Long> pids;
-        try (DataDirectory directory = DataDirectory.open(root)) {
+        try (DevDirectory directory = DevDirectory.open(root)) {
             Supervisor supervisor = new Supervisor(options, plan, directory, out);
             // Not the common pool: with two cores it has one thread, and deaths of processes are told on it.
             Thread run = Thread.ofPlatform().start(() -> run(supervisor, ready));
@@ -102,7 +102,7 @@ class LocalClusterLifeTest {
     @Test
     void whatCannotStartEndsWithItsLastWords() throws Exception {
         DevOptions options = options();
-        try (DataDirectory directory = DataDirectory.open(root)) {
+        try (DevDirectory directory = DevDirectory.open(root)) {
             Supervisor supervisor = new Supervisor(options, ProcessPlan.of(options, programs("die")), directory, out);
             assertThatThrownBy(() -> supervisor.run(() -> {}))
                     .isInstanceOfSatisfying(
@@ -159,8 +159,8 @@ class LocalClusterLifeTest {
         Files.createDirectories(root.resolve("store-0/db"));
         Files.writeString(root.resolve("store-0/db/file"), "x");
         Files.writeString(root.resolve("notes.txt"), "mine");
-        try (DataDirectory directory = DataDirectory.open(root)) {
-            assertThatThrownBy(() -> DataDirectory.open(root))
+        try (DevDirectory directory = DevDirectory.open(root)) {
+            assertThatThrownBy(() -> DevDirectory.open(root))
                     .hasMessageContaining("pid " + ProcessHandle.current().pid());
             assertThat(directory.layout()).isEmpty();
             directory.write(new DevLayout(3, 3, 6));

@@ -99,7 +99,7 @@ class ParserTest {
                 "k -fx"
             })
     void aMistakeIsRefused(String line) {
-        assertThatThrownBy(() -> parse(line)).isInstanceOf(WrongSyntax.class);
+        assertThatThrownBy(() -> parse(line)).isInstanceOf(UsageException.class);
     }
 
     @Test

@@ -42,7 +42,7 @@ import dev.ashlar.etcd.state.EtcdError;
  * leader, and the others wait until every older one is gone. The clients' libraries use the same keys, so both kinds of
  * holders exclude each other. Belongs to one call, whose caller must have the rights for the keys.
  */
-final class Queues {
+final class LocksAndElections {
     /** Time to live of the lease for a caller that brings none, as in etcd. */
     private static final long TTL_S = 60;
 
@@ -53,7 +53,7 @@ final class Queues {
 
     private final SubCalls calls;
 
-    Queues(SubCalls calls) {
+    LocksAndElections(SubCalls calls) {
         this.calls = calls;
     }
 

@@ -5,7 +5,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class VersionsTest {
+class ReportedVersionTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             1.2.0,                                             1.2.0
@@ -16,6 +16,6 @@ class VersionsTest {
             registry.example:5000/ashlar/store,                ''
             """)
     void tagOfAnImageReference(String reference, String version) {
-        assertThat(Versions.tag(reference)).isEqualTo(version);
+        assertThat(ReportedVersion.tag(reference)).isEqualTo(version);
     }
 }

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class TurnsTest {
+class FairExecutorTest {
     private static final int GREEDY = 1;
     private static final int OTHER = 2;
 
     private final Vertx vertx = Vertx.vertx();
-    private final Turns turns = new Turns(vertx, "turns", 1);
+    private final FairExecutor turns = new FairExecutor(vertx, "turns", 1);
 
     @AfterEach
     void close() throws Exception {

@@ -24,20 +24,20 @@ import dev.ashlar.common.disk.FileTree;
  * The directory of one {@code ashlar dev}: data of each process, logs, {@code layout.json}, and {@code run/} with a
  * file per running process. Held by a lock, so that two of them cannot run on the same data.
  */
-public final class DataDirectory implements Closeable {
+public final class DevDirectory implements Closeable {
     private static final Pattern PROCESS = Pattern.compile("(store|coordinator)-\\d+");
 
     private final Path root;
     private final FileChannel lockFile;
 
-    private DataDirectory(Path root, FileChannel lockFile) {
+    private DevDirectory(Path root, FileChannel lockFile) {
         this.root = root;
         this.lockFile = lockFile;
     }
 
     /** Opens and locks it. The lock ends with this process, however it ends. */
     @SuppressWarnings("resource")
-    public static DataDirectory open(Path root) throws IOException {
+    public static DevDirectory open(Path root) throws IOException {
         Files.createDirectories(root.resolve("logs"));
         Files.createDirectories(root.resolve("run"));
         Path file = root.resolve("run/dev.lock");
@@ -49,7 +49,7 @@ public final class DataDirectory implements Closeable {
                 Files.writeString(
                         root.resolve("run/dev.pid"),
                         Long.toString(ProcessHandle.current().pid()));
-                return new DataDirectory(root, channel);
+                return new DevDirectory(root, channel);
             }
         } catch (OverlappingFileLockException sameProcess) {
             // Told below.
@@ -115,7 +115,7 @@ public final class DataDirectory implements Closeable {
             for (Path file : files.sorted().toList()) {
                 String name = file.getFileName().toString().replaceFirst("\\.pid$", "");
                 if (PROCESS.matcher(name).matches()) {
-                    read(file).flatMap(DataDirectory::find).ifPresent(p -> alive.add(new Survivor(name, p)));
+                    read(file).flatMap(DevDirectory::find).ifPresent(p -> alive.add(new Survivor(name, p)));
                 }
             }
         }

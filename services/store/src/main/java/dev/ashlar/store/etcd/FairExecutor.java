@@ -17,7 +17,7 @@ import io.vertx.core.Vertx;
  * Threads for long tasks, with a queue for each keyspace. The queues take turns, so a keyspace with many tasks delays another
  * one by a few of them at most. On event loops.
  */
-final class Turns {
+final class FairExecutor {
     private final Vertx vertx;
     private final int threads;
     private final ExecutorService workers;
@@ -26,7 +26,7 @@ final class Turns {
 
     private int running;
 
-    Turns(Vertx vertx, String name, int threads) {
+    FairExecutor(Vertx vertx, String name, int threads) {
         this.vertx = vertx;
         this.threads = threads;
         this.workers = Executors.newFixedThreadPool(

@@ -38,8 +38,8 @@ import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.Keyspace;
 
 /** What the leader does for a request: it puts a command into the log, or reads. */
-public final class Work {
-    private Work() {}
+public final class RequestMapper {
+    private RequestMapper() {}
 
     /** The command for the log; empty when the request only reads. */
     public static Optional<KeyspaceCommand.Builder> command(Message request) {

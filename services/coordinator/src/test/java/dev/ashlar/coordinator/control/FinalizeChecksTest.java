@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class RolloutTest {
+class FinalizeChecksTest {
     private final ClusterState old = withStores(1, 3, "a", "b", "c");
     private final int format = old.meta().formatVersion();
 
@@ -31,23 +31,24 @@ class RolloutTest {
     void storesOfDifferentVersionsAreARolloutEvenWithoutANewFormat() {
         ClusterState canary = after(old, upgraded("c"));
 
-        assertThatThrownBy(() -> Rollout.requireFinished(canary, format, List.of()))
+        assertThatThrownBy(() -> FinalizeChecks.requireFinished(canary, format, List.of()))
                 .isInstanceOfSatisfying(ApiException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(ErrorCode.CONFLICT))
                 .hasMessageContaining("0.1.0 on a, b; 0.2.0 on c");
-        assertThatCode(() -> Rollout.requireFinished(after(canary, upgraded("a"), upgraded("b")), format, List.of()))
+        assertThatCode(() ->
+                        FinalizeChecks.requireFinished(after(canary, upgraded("a"), upgraded("b")), format, List.of()))
                 .doesNotThrowAnyException();
     }
 
     @Test
     void newFormatWaitsForOlderCoordinators() {
-        assertThatThrownBy(() -> Rollout.requireFinished(old, format + 1, List.of("coordinator-0")))
+        assertThatThrownBy(() -> FinalizeChecks.requireFinished(old, format + 1, List.of("coordinator-0")))
                 .hasMessageContaining("not known to read data format " + (format + 1) + ": coordinator-0");
     }
 
     @Test
     void silentCoordinatorDoesNotMatterWithoutANewFormat() {
-        assertThatCode(() -> Rollout.requireFinished(old, format, List.of("coordinator-0")))
+        assertThatCode(() -> FinalizeChecks.requireFinished(old, format, List.of("coordinator-0")))
                 .doesNotThrowAnyException();
     }
 
@@ -55,11 +56,11 @@ class RolloutTest {
     void aFollowerWithoutTheSpaceForTheMigrationRefusesFinalize() {
         Observed observed = observed(Map.of(id("a"), reporting("leader", ""), id("c"), reporting("follower", "waits")));
 
-        assertThatThrownBy(() -> Rollout.requireSpace(old, observed))
+        assertThatThrownBy(() -> FinalizeChecks.requireSpace(old, observed))
                 .isInstanceOfSatisfying(ApiException.class, refusal -> assertThat(refusal.code())
                         .isEqualTo(ErrorCode.CONFLICT))
                 .hasMessageContaining("have less: c. Nothing was changed");
-        assertThatCode(() -> Rollout.requireSpace(old, observed(Map.of(id("c"), reporting("follower", "")))))
+        assertThatCode(() -> FinalizeChecks.requireSpace(old, observed(Map.of(id("c"), reporting("follower", "")))))
                 .doesNotThrowAnyException();
     }
 

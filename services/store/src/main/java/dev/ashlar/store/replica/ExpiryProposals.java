@@ -22,11 +22,11 @@ import dev.ashlar.store.kv.KvReader;
  * <p>A leader's time runs no faster than real time, so a stamp never makes anything expire early. The choice depends
  * only on the arguments and on what it reads.
  */
-final class Proposals {
+final class ExpiryProposals {
     /** How much of its time a shard may lose when its leader changes, in milliseconds. */
     static final long STAMP_MS = 3_000;
 
-    private Proposals() {}
+    private ExpiryProposals() {}
 
     static List<KvCommand> of(KvReader kv, long nowMs, int max) throws IOException {
         long nextMs = kv.nextExpiryMs();

@@ -1,12 +1,12 @@
 package dev.ashlar.cli.syntax;
 
 /** A command line that cannot be understood: nothing was done. */
-public final class WrongSyntax extends RuntimeException {
+public final class UsageException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient Syntax syntax;
 
-    public WrongSyntax(Syntax syntax, String message) {
+    public UsageException(Syntax syntax, String message) {
         super(message, null, false, false);
         this.syntax = syntax;
     }

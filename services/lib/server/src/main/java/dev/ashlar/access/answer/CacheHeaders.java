@@ -13,7 +13,7 @@ import io.vertx.core.http.HttpServerResponse;
  * the second a cache may keep a 200 or 404 for a time of its own choice, and a read behind it misses a write. Any
  * thread.
  */
-public final class Freshness {
+public final class CacheHeaders {
     private static final CharSequence NO_STORE = HttpHeaders.createOptimized("no-store");
     // The form of RFC 9110; that of the JDK for RFC 1123 has days of one digit.
     private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern(
@@ -30,7 +30,7 @@ public final class Freshness {
         }
     }
 
-    private Freshness() {}
+    private CacheHeaders() {}
 
     /** Sets both. A route whose answers may be kept replaces {@code Cache-Control}. */
     public static void set(HttpServerResponse response) {

@@ -12,11 +12,11 @@ import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.StoreRecord;
 
 /**
- * Check that no rollout is in progress, before {@code finalize}. Every coordinator that receives the request makes it, not
+ * Preconditions of {@code finalize}. Every coordinator that receives the request checks that no rollout is in progress, not
  * only the leader: a leader of an older version would report success for its own newest data format.
  */
-public final class Rollout {
-    private Rollout() {}
+public final class FinalizeChecks {
+    private FinalizeChecks() {}
 
     /**
      * Throws {@code conflict} while the stores run different versions, or a new data format waits for a coordinator.

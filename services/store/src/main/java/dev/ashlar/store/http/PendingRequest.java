@@ -33,7 +33,7 @@ import dev.ashlar.store.kv.KeyspaceRef;
  * deadline after the client went away) finds it answered and does nothing. On the event loop of its connection; only
  * {@link #onLoop} may be called from elsewhere.
  */
-final class Exchange extends Deadlines.Entry {
+final class PendingRequest extends Deadlines.Entry {
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Context context;
@@ -46,7 +46,7 @@ final class Exchange extends Deadlines.Entry {
 
     private boolean answered;
 
-    Exchange(HttpServerRequest request, Context context, KeyspaceRef keyspace, String key, int shard) {
+    PendingRequest(HttpServerRequest request, Context context, KeyspaceRef keyspace, String key, int shard) {
         this.request = request;
         this.response = request.response();
         this.context = context;
@@ -107,8 +107,8 @@ final class Exchange extends Deadlines.Entry {
     }
 
     /** The same request once more, for a read that waited. */
-    Exchange again() {
-        return new Exchange(request, context, keyspace, key, shard);
+    PendingRequest again() {
+        return new PendingRequest(request, context, keyspace, key, shard);
     }
 
     void waits(WaitingRead read) {

@@ -4,16 +4,16 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-import dev.ashlar.store.membership.Progress.Position;
+import dev.ashlar.store.membership.StallDetector.Position;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Time without progress of replicas that have to catch up. */
-class ProgressTest {
+class StallDetectorTest {
     /** Regression: progress of a busy replica counted for one that stood still, and the store never became ready. */
     @Test
     void whatGoesOnInReplicasThatLackNothingIsNoProgressOfTheOthers() {
-        Progress progress = new Progress();
+        StallDetector progress = new StallDetector();
         for (int second = 0; second < 60; second++) {
             List<Position> positions =
                     List.of(new Position(0, false, 0, 70, 0), new Position(1, true, 3, 1_000 + 500L * second, 0));
@@ -27,7 +27,7 @@ class ProgressTest {
 
     @Test
     void everyStepOnIsProgressAndBeginsTheTimeAnew() {
-        Progress progress = new Progress();
+        StallDetector progress = new StallDetector();
         assertThat(progress.standstillMs(List.of(new Position(0, true, 500, 1_000, 0)), 10_000))
                 .isZero();
         assertThat(progress.standstillMs(List.of(new Position(0, true, 500, 1_000, 0)), 15_000))
@@ -53,7 +53,7 @@ class ProgressTest {
 
     @Test
     void aReplicaThatGetsOnIsWaitedForWhileAnotherLosesItsLeaderNowAndThen() {
-        Progress progress = new Progress();
+        StallDetector progress = new StallDetector();
         for (int second = 0; second < 600; second++) {
             Position getsOn = new Position(0, true, 50_000, 500_000 + second, 0);
             Position flaps = new Position(1, second % 10 != 5, 0, 900_000 + second, 0);
@@ -65,7 +65,7 @@ class ProgressTest {
     /** Regression: progress of a busy replica counted for one that stood still, and the store never became ready. */
     @Test
     void aBusyReplicaThatIsBehindNowAndThenDoesNotHideOneThatStandsStill() {
-        Progress progress = new Progress();
+        StallDetector progress = new StallDetector();
         long longest = 0;
         for (int second = 0; second < 600; second++) {
             Position stands = new Position(0, false, 0, 70, 0);

@@ -17,7 +17,7 @@ import java.util.Map;
  *   <li>As long as one of the replicas that are behind makes progress, waiting is worthwhile.
  * </ol>
  */
-final class Progress {
+final class StallDetector {
     /** Number of missing entries up to which a replica counts as caught up. */
     static final long LAG_ENTRIES_MAX = 64;
 

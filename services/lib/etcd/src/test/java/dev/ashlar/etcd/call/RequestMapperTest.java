@@ -10,7 +10,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class WorkTest {
+class RequestMapperTest {
     private static final RequestOp PUT = RequestOp.newBuilder()
             .setRequestPut(PutRequest.getDefaultInstance())
             .build();
@@ -31,17 +31,22 @@ class WorkTest {
         TxnRequest comparesOnly =
                 TxnRequest.newBuilder().addCompare(Compare.getDefaultInstance()).build();
 
-        assertThat(Work.isSerializable(range(true, 0).getRequestRange())).isTrue();
-        assertThat(Work.isSerializable(txn(range(true, 0), range(true, 0)))).isTrue();
+        assertThat(RequestMapper.isSerializable(range(true, 0).getRequestRange()))
+                .isTrue();
+        assertThat(RequestMapper.isSerializable(txn(range(true, 0), range(true, 0))))
+                .isTrue();
 
-        assertThat(Work.isSerializable(range(false, 0).getRequestRange())).isFalse();
-        assertThat(Work.isSerializable(txn(range(true, 0), range(false, 0)))).isFalse();
-        assertThat(Work.isSerializable(txn(range(true, 0), PUT))).isFalse();
-        assertThat(Work.isSerializable(comparesOnly)).isFalse();
+        assertThat(RequestMapper.isSerializable(range(false, 0).getRequestRange()))
+                .isFalse();
+        assertThat(RequestMapper.isSerializable(txn(range(true, 0), range(false, 0))))
+                .isFalse();
+        assertThat(RequestMapper.isSerializable(txn(range(true, 0), PUT))).isFalse();
+        assertThat(RequestMapper.isSerializable(comparesOnly)).isFalse();
     }
 
     @Test
     void aTransactionNeedsTheHighestRevisionOfBothBranches() {
-        assertThat(Work.revisionNeeded(txn(range(true, 4), range(true, 7)))).isEqualTo(7);
+        assertThat(RequestMapper.revisionNeeded(txn(range(true, 4), range(true, 7))))
+                .isEqualTo(7);
     }
 }

@@ -9,9 +9,9 @@ import dev.ashlar.etcd.watch.EventPart;
  * Encoded answers that a client reads one after the other, by gRPC or as lines of JSON. Does nothing once the client has
  * gone. Belongs to one event loop.
  */
-interface AnswerStream {
+interface MessageStream {
     /** For a call that sends nothing before its end. */
-    AnswerStream NONE = new AnswerStream() {
+    MessageStream NONE = new MessageStream() {
         @Override
         public void send(byte[] answer) {}
 

@@ -19,7 +19,7 @@ import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.LeaseRights;
 import dev.ashlar.etcd.access.UserGrants;
 import dev.ashlar.etcd.call.Answers;
-import dev.ashlar.etcd.call.Work;
+import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.Cleaning;
@@ -54,7 +54,7 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Answers of the store that leads the keyspaces, and reads of the others. On event loops.
+ * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges on a follower. On event loops.
  *
  * <ol>
  *   <li>Before anything else a leader makes sure that it still leads and has applied everything: at once with a lease,
@@ -65,8 +65,8 @@ import dev.ashlar.store.replica.Replicas;
  * </ol>
  */
 @Singleton
-class LeaderWork {
-    private static final Logger LOG = Logger.getLogger(LeaderWork.class);
+class LocalExecutor {
+    private static final Logger LOG = Logger.getLogger(LocalExecutor.class);
 
     /** Threads for reads that may take long. */
     private static final int LONG_READS_MAX = 2;
@@ -78,17 +78,17 @@ class LeaderWork {
     private final Permissions permissions;
     private final Budget budget;
     private final LeaseLimit leases = new LeaseLimit(Limits.LEASES_MAX, System::nanoTime);
-    private final Turns longReads;
+    private final FairExecutor longReads;
     /** Checks of passwords, which take long on purpose. */
-    private final Turns logins;
+    private final FairExecutor logins;
 
     /** Keep-alives may wait for these reads, so they must not queue behind long ones. */
-    private final Turns leaseReads;
+    private final FairExecutor leaseReads;
 
     private volatile boolean isDefaultNeeded;
 
     @Inject
-    LeaderWork(
+    LocalExecutor(
             Vertx vertx,
             StoreConfig config,
             StoreMemory memory,
@@ -103,9 +103,9 @@ class LeaderWork {
         this.replicas = replicas;
         this.store = store;
         this.permissions = permissions;
-        this.longReads = new Turns(vertx, "keyspace-reads-", LONG_READS_MAX);
-        this.leaseReads = new Turns(vertx, "keyspace-leases-", 1);
-        this.logins = new Turns(vertx, "keyspace-logins-", 1);
+        this.longReads = new FairExecutor(vertx, "keyspace-reads-", LONG_READS_MAX);
+        this.leaseReads = new FairExecutor(vertx, "keyspace-leases-", 1);
+        this.logins = new FairExecutor(vertx, "keyspace-logins-", 1);
     }
 
     /** The local replica if this store leads the keyspaces. */
@@ -115,7 +115,7 @@ class LeaderWork {
 
     /** The local replica if it can answer a request although another store leads. */
     Optional<Replica> reading(Message request) {
-        return request instanceof RangeRequest || Work.isSerializable(request)
+        return request instanceof RangeRequest || RequestMapper.isSerializable(request)
                 ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
                         .filter(replica ->
                                 replica.mayAnswerReads() && apart(replica).isEmpty())
@@ -153,7 +153,7 @@ class LeaderWork {
         return freshEnough(replica, number, request)
                 .compose(fresh -> permitted(replica, number, request, asker.login()))
                 .compose(permitted -> {
-                    Optional<KeyspaceCommand.Builder> command = Work.command(request);
+                    Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
                     return command.isPresent()
                             ? change(replica, command.get().setKeyspace(number), asker)
                             : read(replica, number, request, asker);
@@ -255,7 +255,10 @@ class LeaderWork {
         Grants grants = UserGrants.permit(
                 keyspace.auth(), request, permissions.renewed(keyspace.auth(), login), System.currentTimeMillis());
         return LeaseRights.check(grants, request, keys -> leaseReads
-                .run(number, () -> readBlocking(replica, number, leases -> Work.read(leases, keys, replica.nowMs())))
+                .run(
+                        number,
+                        () -> readBlocking(
+                                replica, number, leases -> RequestMapper.read(leases, keys, replica.nowMs())))
                 .map(lease -> (LeaseTimeToLiveResponse) lease.answer()));
     }
 
@@ -326,14 +329,14 @@ class LeaderWork {
 
     /** Completes when the replica may serve a request. */
     private Future<Void> freshEnough(Replica replica, int number, Message request) {
-        if (!Work.isSerializable(request)) {
+        if (!RequestMapper.isSerializable(request)) {
             return confirmed(replica);
         }
         BooleanSupplier canServe = () -> !replica.stopped()
                 && replica.kv()
                         .keyspaces()
                         .get(number)
-                        .filter(keyspace -> keyspace.revision() >= Work.revisionNeeded(request))
+                        .filter(keyspace -> keyspace.revision() >= RequestMapper.revisionNeeded(request))
                         .isPresent();
         return SerializableRead.ready(replica.leads(), canServe, () -> confirmed(replica));
     }
@@ -359,17 +362,18 @@ class LeaderWork {
                 return Future.succeededFuture(encoded(found, asker));
             });
         }
-        Turns threads =
+        FairExecutor threads =
                 switch (request) {
                     case AuthenticateRequest _ -> logins;
                     case LeaseTimeToLiveRequest _ -> leaseReads;
                     default -> longReads;
                 };
-        return read(threads, replica, number, asker, keyspace -> Work.read(keyspace, request, replica.nowMs()));
+        return read(
+                threads, replica, number, asker, keyspace -> RequestMapper.read(keyspace, request, replica.nowMs()));
     }
 
     private Future<byte[]> read(
-            Turns threads, Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
+            FairExecutor threads, Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
         return ResponseMemory.ofRead(
                 budget.account(number),
                 !asker.isBatched(),

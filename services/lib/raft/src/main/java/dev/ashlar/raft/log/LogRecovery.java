@@ -19,7 +19,7 @@ import java.util.List;
  *       there.
  * </ol>
  */
-final class Recovery implements AutoCloseable {
+final class LogRecovery implements AutoCloseable {
     /** The position where the log continues. {@code lastBatch} is the offset of the last batch's BEGIN. */
     record Tail(Segment segment, int offset, int lastBatch) {}
 
@@ -39,7 +39,7 @@ final class Recovery implements AutoCloseable {
     private boolean ended = true;
     private long newestBatch;
 
-    Recovery(List<Segment> segments) {
+    LogRecovery(List<Segment> segments) {
         this.segments = segments;
         int size = segments.stream().mapToInt(segment -> segment.size).max().orElse(8);
         memory = SegmentMemory.of(size);

@@ -27,8 +27,8 @@ import dev.ashlar.store.forward.Protocol.Effect;
  *
  * <p>Belongs to one event loop.
  */
-final class Call<Q, R> extends Deadlines.Entry {
-    private static final Logger LOG = Logger.getLogger(Call.class);
+final class ShardCall<Q, R> extends Deadlines.Entry {
+    private static final Logger LOG = Logger.getLogger(ShardCall.class);
 
     private enum State {
         /** In a queue, or waiting for a leader. */
@@ -42,7 +42,7 @@ final class Call<Q, R> extends Deadlines.Entry {
     private final int shard;
     private final BooleanSupplier isCancelled;
     private final LeaderWait leaderWait;
-    private final Consumer<Call<Q, R>> forward;
+    private final Consumer<ShardCall<Q, R>> forward;
     private final Promise<List<Result<R>>> promise = Promise.promise();
     private final List<Result<R>> results;
 
@@ -57,13 +57,13 @@ final class Call<Q, R> extends Deadlines.Entry {
     private boolean mayBeApplied;
 
     /** @param forward sends the pending requests to another store, and ends the attempt with {@link #ended} */
-    Call(
+    ShardCall(
             Protocol<Q, R> protocol,
             int shard,
             List<Q> requests,
             BooleanSupplier isCancelled,
             LeaderWait leaderWait,
-            Consumer<Call<Q, R>> forward) {
+            Consumer<ShardCall<Q, R>> forward) {
         this.protocol = protocol;
         this.shard = shard;
         this.pending = requests;

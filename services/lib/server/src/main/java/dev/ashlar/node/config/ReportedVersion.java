@@ -7,17 +7,19 @@ import org.eclipse.microprofile.config.ConfigProvider;
 import dev.ashlar.common.Limits;
 
 /** The version that a process reports: the tag of its image if it knows one, otherwise the version of the build. */
-public final class Versions {
+public final class ReportedVersion {
     /** Length of the part of a digest that is shown, as in {@code docker images}. */
     private static final int DIGEST_CHARS = 12;
 
-    private Versions() {}
+    private ReportedVersion() {}
 
     /** @param setting {@code ASHLAR_VERSION} */
     public static String of(Optional<String> setting) {
-        return setting.map(Versions::tag).filter(tag -> !tag.isEmpty()).orElseGet(() -> ConfigProvider.getConfig()
-                .getOptionalValue("quarkus.application.version", String.class)
-                .orElse("0"));
+        return setting.map(ReportedVersion::tag)
+                .filter(tag -> !tag.isEmpty())
+                .orElseGet(() -> ConfigProvider.getConfig()
+                        .getOptionalValue("quarkus.application.version", String.class)
+                        .orElse("0"));
     }
 
     /** The tag of an image reference, or else its digest; empty when it has neither. A plain version is returned as it is. */

@@ -29,7 +29,7 @@ import dev.ashlar.etcd.proto.SavedRow;
  *       leases begin at its end.
  * </ol>
  */
-final class Restore {
+final class KeyspaceRestorer {
     /** Distance at which a change looks for a free number. */
     private static final int CHANGE_STRIDE = 1 << 20;
 
@@ -41,7 +41,7 @@ final class Restore {
     private final Sequencer sequencer;
     private int firstRevisionChanges;
 
-    Restore(Keyspace keyspace, Sequencer sequencer) {
+    KeyspaceRestorer(Keyspace keyspace, Sequencer sequencer) {
         this.keyspace = keyspace;
         this.table = keyspace.command;
         this.rows = keyspace.rows;
