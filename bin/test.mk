@@ -78,8 +78,10 @@ test-etcd: build
 	$(call tagged,suites) $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) \
 	  $(if $(ETCD_MIB),-Dashlar.migrate.mib=$(ETCD_MIB)) $(ON_NATIVE)
 
-test-etcd-long:
-	@$(MAKE) --no-print-directory test-etcd SUITES=kubernetes,original
+# No other test runs beside these suites: some of their tests give a watch event only 100 ms.
+test-etcd-long: build
+	$(CLEAR_REPORTS)
+	$(ACCEPTANCE) -Dtest=PublicSuitesTest -Dashlar.etcd.suites=kubernetes,original $(ON_NATIVE)
 
 test-etcd-programs: build
 	$(CLEAR_REPORTS)
