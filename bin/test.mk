@@ -78,7 +78,7 @@ test-etcd: build
 	$(call tagged,suites) $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) \
 	  $(if $(ETCD_MIB),-Dashlar.migrate.mib=$(ETCD_MIB)) $(ON_NATIVE)
 
-# No other test runs beside these suites: some of their tests give a watch event only 100 ms.
+# No other test runs beside these suites: some of their tests give a watch event only 150 ms.
 test-etcd-long: build
 	$(CLEAR_REPORTS)
 	$(ACCEPTANCE) -Dtest=PublicSuitesTest -Dashlar.etcd.suites=kubernetes,original $(ON_NATIVE)

@@ -1,9 +1,9 @@
 package dev.ashlar.acceptance.etcd;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -113,36 +113,42 @@ public record HostClient(String host, String token) {
         }
     }
 
-    /** Ends the line behind an answer that has none of its own. */
-    private static final class Objects extends java.io.InputStream {
-        private final java.io.InputStream from;
+    /** Adds a line break after each JSON object, since a response may end without one. */
+    private static final class Objects extends InputStream {
+        private final InputStream from;
+        private final byte[] buffer = new byte[1 << 16];
+        private int next;
+        private int end;
         private int depth;
         private boolean ended;
 
         Objects(Socket socket) throws IOException {
-            from = new BufferedInputStream(socket.getInputStream());
+            from = socket.getInputStream();
         }
 
         @Override
         public int read() throws IOException {
-            if (ended) {
-                ended = false;
-                return '\n';
-            }
-            int next = from.read();
-            depth += next == '{' ? 1 : next == '}' ? -1 : 0;
-            ended = next == '}' && depth == 0;
-            return next;
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
         }
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
-            int first = read();
-            if (first < 0) {
-                return -1;
+            if (!ended && next >= end) {
+                next = 0;
+                end = from.read(buffer);
+                if (end < 0) {
+                    return -1;
+                }
             }
-            into[offset] = (byte) first;
-            return 1;
+            int count = 0;
+            while (count < length && (ended || next < end)) {
+                byte b = ended ? (byte) '\n' : buffer[next++];
+                depth += b == '{' ? 1 : b == '}' ? -1 : 0;
+                ended = b == '}' && depth == 0;
+                into[offset + count++] = b;
+            }
+            return count;
         }
     }
 }
