@@ -47,13 +47,15 @@ final class ChangeReader {
             events.add(event);
         }
         // A copy has the keys of its base revision, but not the changes that made it.
-        long compacted = Math.max(
-                counters.getCompacted(), counters.hasCopy() ? counters.getCopy().getBase() + 1 : 0);
+        long first = counters.hasCopy() ? counters.getCopy().getBase() + 1 : 0;
+        long compacted = Math.max(first, counters.getCompacted());
+        boolean isUncleaned = counters.getCleaning() && counters.getCleanedTo().isEmpty();
+        long intact = isUncleaned ? Math.max(first, counters.getCompactedBefore()) : compacted;
         if (events.size() == found.size()) {
-            return new Changes(events, counters.getRevision(), 0, compacted);
+            return new Changes(events, counters.getRevision(), 0, compacted, intact);
         }
         Row next = found.get(events.size());
-        return Changes.before(next.revision(), next.number(), events, query, compacted);
+        return Changes.before(next.revision(), next.number(), events, query, compacted, intact);
     }
 
     /** The changes that may fit into the page, and the first one after them. The rest of a revision is a page of its own. */

@@ -33,6 +33,7 @@ public final class ForwardedChanges {
         return ChangesResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(page.to()))
                 .setCompacted(page.compacted())
+                .setUncleaned(page.compacted() - page.intact())
                 .addAllEvents(page.events())
                 .setNextChange(page.nextChange())
                 .setPaged(true)
@@ -51,7 +52,8 @@ public final class ForwardedChanges {
                     response.getEventsList(),
                     response.getHeader().getRevision(),
                     response.getNextChange(),
-                    response.getCompacted());
+                    response.getCompacted(),
+                    response.getCompacted() - response.getUncleaned());
             return response.getPaged() ? sent : cut(query, sent);
         } catch (InvalidProtocolBufferException broken) {
             throw EtcdError.UNREADABLE.exception();
@@ -71,10 +73,12 @@ public final class ForwardedChanges {
             bytes += Changes.bytes(events.get(end));
             if ((bytes > query.bytesMax() && (query.isStrict() || end > begin))
                     || (query.change() > 0 && revision != query.revision())) {
-                return Changes.before(revision, end, events.subList(begin, end), query, whole.compacted());
+                return Changes.before(
+                        revision, end, events.subList(begin, end), query, whole.compacted(), whole.intact());
             }
         }
-        return new Changes(List.copyOf(events.subList(begin, events.size())), whole.to(), 0, whole.compacted());
+        return new Changes(
+                List.copyOf(events.subList(begin, events.size())), whole.to(), 0, whole.compacted(), whole.intact());
     }
 
     private static long revisionOf(Event event) {

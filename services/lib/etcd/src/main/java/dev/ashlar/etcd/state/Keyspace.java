@@ -319,7 +319,7 @@ public class Keyspace {
     /** Reads one page of changes. */
     public Changes changes(ChangeQuery query) throws IOException {
         return counters.getRestoring()
-                ? new Changes(List.of(), counters.getRevision(), 0, counters.getCompacted())
+                ? new Changes(List.of(), counters.getRevision(), 0, counters.getCompacted(), counters.getCompacted())
                 : new ChangeReader(command, rows, versions, counters).read(query);
     }
 

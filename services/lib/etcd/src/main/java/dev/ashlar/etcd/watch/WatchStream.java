@@ -415,7 +415,7 @@ public final class WatchStream {
         Changes changes = page.changes();
         boolean hasRoom = true;
         for (Watcher watcher : readers) {
-            if (watcher.next() < changes.compacted()) {
+            if (watcher.isCompacted(changes)) {
                 cancel(watcher, response(watcher.id(), 0).setCompactRevision(changes.compacted()));
             } else if (changes.isPartial()) {
                 watcher.passed(changes.to());

@@ -7,6 +7,7 @@ import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest.FilterType;
 import dev.ashlar.etcd.proto.WatchRequest;
+import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.KeyRange;
 
 /** One watch of a stream, and how far it is. Belongs to the event loop of its stream. */
@@ -98,6 +99,16 @@ final class Watcher {
 
     boolean wantsPrevKv() {
         return request.getPrevKv();
+    }
+
+    /**
+     * Whether the changes that this watch needs next are gone. A write and the compaction of its revision may be applied
+     * together, and a watch that had begun before both still gets the event, as in etcd. A watch that wants previous values
+     * is canceled instead, since those are not read below a compaction.
+     */
+    boolean isCompacted(Changes changes) {
+        boolean passesCompaction = next > begun && !wantsPrevKv() && !changes.isPartial();
+        return next < (passesCompaction ? changes.intact() : changes.compacted());
     }
 
     boolean wantsFragments() {

@@ -27,6 +27,7 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.feed.ChangePages;
 import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -85,6 +86,17 @@ final class MemoryBackend implements Backend {
 
     void delete(String key) {
         run(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
+    }
+
+    /** One step of the deletion of compacted versions. */
+    void clean() throws IOException {
+        synchronized (keyspace) {
+            keyspace.apply(
+                    KeyspaceCommand.newBuilder()
+                            .setCleaning(Cleaning.getDefaultInstance())
+                            .build(),
+                    0);
+        }
     }
 
     Applied run(Message request) {

@@ -89,6 +89,55 @@ class WatchesTest {
         return WatchResponse.parseFrom(stream.next());
     }
 
+    // ---- Compaction
+
+    /** Revisions 2 to 4 and their compaction, before any watch can read them. */
+    private void writeAndCompact() {
+        backend.pauseReads();
+        backend.put("k/a", "2");
+        backend.delete("k/a");
+        backend.put("k/a", "4");
+        backend.run(CompactionRequest.newBuilder().setRevision(4).build());
+    }
+
+    @Test
+    void aWatchGetsTheEventsThatWereAppliedTogetherWithTheirCompaction() throws Exception {
+        Stream stream = watch(prefix());
+
+        writeAndCompact();
+        backend.resumeReads();
+
+        for (long revision = 2; revision <= 4; revision++) {
+            assertThat(next(stream).getEventsList())
+                    .extracting(event -> event.getKv().getModRevision())
+                    .containsExactly(revision);
+        }
+    }
+
+    @Test
+    void aWatchIsCanceledWhenItsEventsOrPreviousValuesAreGone() throws Exception {
+        Stream withPrevious = watch(prefix().setPrevKv(true));
+        writeAndCompact();
+        backend.resumeReads();
+
+        assertThat(next(withPrevious).getCompactRevision()).isEqualTo(4);
+        assertThat(next(watch(prefix().setStartRevision(2))).getCompactRevision())
+                .isEqualTo(4);
+    }
+
+    @Test
+    void aWatchSkipsNoEventThatTheCleanerHasDeleted() throws Exception {
+        Stream stream = watch(prefix());
+
+        writeAndCompact();
+        backend.clean();
+        backend.resumeReads();
+
+        WatchResponse canceled = next(stream);
+        assertThat(canceled.getCompactRevision()).isEqualTo(4);
+        assertThat(canceled.getEventsList()).isEmpty();
+    }
+
     // ---- Progress
 
     @Test

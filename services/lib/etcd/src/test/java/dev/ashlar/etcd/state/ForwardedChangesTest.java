@@ -81,7 +81,7 @@ class ForwardedChangesTest {
                 .build()
                 .toByteArray());
         WatchResponse response =
-                WatchResponse.parseFrom(ForwardedChanges.response(new Changes(List.of(event(1)), 8, 0, 5)));
+                WatchResponse.parseFrom(ForwardedChanges.response(new Changes(List.of(event(1)), 8, 0, 5, 3)));
 
         assertThat(read.getStartRevision()).isEqualTo(7);
         assertThat(read.getPrevKv()).isTrue();
@@ -97,10 +97,20 @@ class ForwardedChangesTest {
 
     @Test
     void aRevisionThatAnOldLeaderMayHaveCutShortEndsTheWatch() {
-        byte[] response = oldResponse(new Changes(List.of(event(ForwardedChanges.WHOLE_BYTES_MAX)), 8, 0, 0));
+        byte[] response = oldResponse(new Changes(List.of(event(ForwardedChanges.WHOLE_BYTES_MAX)), 8, 0, 0, 0));
 
         assertThatThrownBy(() -> ForwardedChanges.page(new ChangeQuery(8, 0, true, 9, false), response))
                 .hasMessageContaining("exceed 16 MiB");
+    }
+
+    @Test
+    void theStartOfTheIntactChangesIsForwarded() {
+        Changes page = new Changes(List.of(event(1)), 8, 0, 5, 3);
+        ChangeQuery query = new ChangeQuery(8, 0, false, 1_000, false);
+
+        assertThat(ForwardedChanges.page(query, ForwardedChanges.response(page)))
+                .isEqualTo(page);
+        assertThat(ForwardedChanges.page(query, oldResponse(page)).intact()).isEqualTo(5);
     }
 
     private static Event event(int valueBytes) {
