@@ -53,6 +53,10 @@ public final class FakeCluster implements AutoCloseable {
     public volatile boolean everyOtherIsServed;
     public volatile int refusesPutsFrom = Integer.MAX_VALUE;
     public volatile boolean failsToClose;
+
+    /** As a store of 0.1.0 does for the read of a key. */
+    public volatile boolean refusesRestoreParameter;
+
     public volatile int shards = 1;
     public volatile int format = 3;
 
@@ -108,7 +112,10 @@ public final class FakeCluster implements AutoCloseable {
     private Response respond(HttpExchange exchange, byte[] sent) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String query = String.valueOf(exchange.getRequestURI().getQuery());
-        boolean passes = exchange.getRequestHeaders().containsKey("Ashlar-Restore") && !path.equals("/v1/kv");
+        boolean passes = query.equals("restore=true") && !path.equals("/v1/kv");
+        if (refusesRestoreParameter && passes && path.startsWith("/v1/kv/")) {
+            return problem(400, "invalid_argument", "parameter 'restore' is unknown");
+        }
         if (isClosed && !passes && (path.startsWith("/v1/kv") || path.equals("/v1/batch"))) {
             return problem(503, "restoring", "closed");
         }

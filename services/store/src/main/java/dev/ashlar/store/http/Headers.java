@@ -29,9 +29,6 @@ public final class Headers {
     /** On a write: {@code name=token} of a lock that its writer must still hold. */
     public static final CharSequence FENCING = HttpHeaders.createOptimized("Ashlar-Fencing");
 
-    /** On the reads and batches of a restore, which pass while the keys are closed to clients. */
-    public static final CharSequence RESTORE = HttpHeaders.createOptimized("Ashlar-Restore");
-
     public static final CharSequence LINEARIZABLE = HttpHeaders.createOptimized("linearizable");
     public static final CharSequence STALE = HttpHeaders.createOptimized("stale");
     public static final CharSequence JSON = HttpHeaders.createOptimized("application/json");

@@ -15,7 +15,10 @@ import dev.ashlar.common.query.QueryString;
  * @param waitMs how long to wait for a change, in milliseconds; 0 for not at all
  */
 record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, long waitMs) {
-    private static final Set<String> PARAMETERS = Set.of("consistency", "max_staleness", "wait");
+    /** Flag of a read that passes while a restore has closed the keys. */
+    static final String RESTORE = "restore";
+
+    private static final Set<String> PARAMETERS = Set.of("consistency", "max_staleness", "wait", RESTORE);
     static final ReadOptions PLAIN = new ReadOptions(false, Long.MAX_VALUE, Conditions.NONE, 0);
 
     /** @throws ApiException {@code invalid_argument}, naming what is wrong */
@@ -24,6 +27,7 @@ record ReadOptions(boolean stale, long maxStalenessMs, Conditions conditions, lo
             return PLAIN;
         }
         QueryString query = QueryString.parse(rawQuery, PARAMETERS);
+        query.flag(RESTORE); // refuses another value than true or false
         boolean stale = stale(query);
         if (query.has("max_staleness") && !stale) {
             throw bad("parameter 'max_staleness' needs consistency=stale");

@@ -17,6 +17,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.LeaderClient;
@@ -222,7 +223,7 @@ public class Reads {
     private static boolean isClosed(PendingRequest exchange, Replica replica) {
         return replica.kv().keyTable().isClosed()
                 && exchange.keyspace().isKeyTable()
-                && !exchange.request().headers().contains(Headers.RESTORE);
+                && !QueryString.findFlag(exchange.request().query(), ReadOptions.RESTORE);
     }
 
     private void answer(PendingRequest exchange, ReadOptions options, Replica replica, Optional<Item> found) {

@@ -20,7 +20,6 @@ final class Relay {
         copy(request.headers(), headers, HttpHeaders.IF_MATCH);
         copy(request.headers(), headers, HttpHeaders.IF_NONE_MATCH);
         copy(request.headers(), headers, HttpHeaders.AUTHORIZATION);
-        copy(request.headers(), headers, Headers.RESTORE);
         headers.set(Headers.FORWARDED, from);
         return new Protocol.Message(request.method(), request.uri(), headers, null);
     }

@@ -200,7 +200,7 @@ final class RestoreJob {
     }
 
     private String readMark() throws InterruptedException {
-        Answer mark = stores.send(KeyGate.read(Paths.key(Contents.RESTORE_MARK)));
+        Answer mark = KeyGate.read(stores, Paths.key(Contents.RESTORE_MARK));
         if (!mark.ok() && mark.status() != 404) {
             throw Problem.of(mark);
         }

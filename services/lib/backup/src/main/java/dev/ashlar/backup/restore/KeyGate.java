@@ -13,8 +13,11 @@ import dev.ashlar.client.http.Problem;
  * restore is interrupted. A cluster before data format 4 cannot close its keys.
  */
 public final class KeyGate {
-    /** Header of the reads of single keys and the create-only batches that pass while the keys are closed. */
-    static final String HEADER = "Ashlar-Restore";
+    /**
+     * Query of the reads of single keys and the create-only batches that pass while the keys are closed. A header would not
+     * reach the stores through a proxy that drops those it does not know.
+     */
+    static final String PASS = "?restore=true";
 
     private KeyGate() {}
 
@@ -31,9 +34,11 @@ public final class KeyGate {
         }
     }
 
-    /** The read of a key that passes while the keys are closed. */
-    public static Call read(String path) {
-        return new Call("GET", path, Map.of(HEADER, "true"), Optional.empty());
+    /** Reads a key, also while the keys are closed. */
+    public static Answer read(ApiClient stores, String path) throws InterruptedException {
+        Answer response = stores.send(Call.get(path + PASS));
+        // Release 0.1.0 refuses the parameter, and never closes its keys.
+        return response.status() == 400 ? stores.send(Call.get(path)) : response;
     }
 
     /** Whether a restore has closed the keys, and has not opened them again. */

@@ -175,13 +175,13 @@ final class KeyWriter implements AutoCloseable {
         }
         return new Call(
                 "POST",
-                "/v1/batch",
-                Map.of("Content-Type", "application/json", KeyGate.HEADER, "true"),
+                "/v1/batch" + KeyGate.PASS,
+                Map.of("Content-Type", "application/json"),
                 Optional.of(JsonValue.line(Map.of("items", puts)).getBytes(StandardCharsets.UTF_8)));
     }
 
     private void compare(BackupItem item) throws InterruptedException {
-        Answer there = stores.send(KeyGate.read(Paths.key(item.key())));
+        Answer there = KeyGate.read(stores, Paths.key(item.key()));
         if (!there.ok() && there.status() != 404) {
             throw Problem.of(there);
         }

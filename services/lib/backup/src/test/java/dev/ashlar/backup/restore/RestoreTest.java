@@ -196,6 +196,16 @@ class RestoreTest {
     }
 
     @Test
+    void aResumeComparesTheKeysOfAnOldStoreToo() throws Exception {
+        cluster.refusesRestoreParameter = true;
+        cluster.keys.put("k", "1");
+
+        Restore.Result result = restore(backup(item("k", "1"), item("missing", "2")), RESUME);
+
+        assertThat(result).isEqualTo(new Restore.Result(1, 1, 0, List.of()));
+    }
+
+    @Test
     void aDefaultThatIsInUseAndHasKeysOfItsOwnIsAConflict() throws Exception {
         cluster.shards = 3;
         cluster.keyspacesInUse.add("default");

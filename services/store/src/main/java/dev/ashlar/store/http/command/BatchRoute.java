@@ -24,6 +24,7 @@ import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
+import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.AccessRoute;
 import dev.ashlar.store.http.Bodies;
@@ -112,7 +113,8 @@ public class BatchRoute {
         if (!document.has("items")) {
             throw document.refusal("it has no 'items'");
         }
-        boolean restores = request.headers().contains(Headers.RESTORE) && replicas.format() >= KeyTableStatus.FORMAT;
+        boolean restores =
+                QueryString.findFlag(request.query(), "restore") && replicas.format() >= KeyTableStatus.FORMAT;
         Precondition absent = restores ? Precondition.RESTORED : Precondition.ABSENT;
         List<CommandCall> items = new ArrayList<>();
         for (JsonFields item : document.objects("items", Limits.BATCH_ITEMS_MAX, BatchItem.FIELDS)) {
