@@ -875,7 +875,7 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
-    delete:
+    post:
       operationId: openKeys
       summary: Opens the keys to clients after a restore
       tags:

@@ -226,7 +226,7 @@ def main():
             # Last, since closed keys refuse all other calls.
             hold("closing", "store.yaml", cluster.stores[store], cluster, options, ["--include-path", "/v1/restore"]),
         ]
-        cluster.ask(f"{cluster.stores[store]}/v1/restore", "DELETE")
+        cluster.ask(f"{cluster.stores[store]}/v1/restore", "POST")
         cluster.ask(f"{orders}/v1/stores/store-{store}/undrain", "POST")
         cluster.await_whole("after the orders")
         good = all(run[0] for run in runs)

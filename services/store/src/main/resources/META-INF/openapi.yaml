@@ -449,7 +449,7 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
-    delete:
+    post:
       operationId: openKeys
       summary: Opens the keys to clients after a restore
       tags: [cluster]

@@ -59,7 +59,7 @@ public class AccessRoute {
             .anyToken("GET HEAD", "/v1/keyspaces")
             .admin("GET HEAD", "/v1/backup")
             .admin("POST", "/v1/revision")
-            .admin("PUT DELETE", "/v1/restore")
+            .admin("PUT POST", "/v1/restore")
             .admin("PUT DELETE POST", "/v1/keyspaces/{name}")
             .peer("GET HEAD POST PUT DELETE", "/internal/{call}")
             .build();

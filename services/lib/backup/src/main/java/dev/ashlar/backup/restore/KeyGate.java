@@ -28,7 +28,7 @@ public final class KeyGate {
 
     /** Fails if the cluster keeps its keys closed, as for the restore of another backup. */
     public static void open(ApiClient stores) throws InterruptedException {
-        Answer response = send(stores, "DELETE");
+        Answer response = send(stores, "POST");
         if (response.status() == 409 && isClosed(stores)) {
             throw Problem.of(response);
         }

@@ -27,7 +27,7 @@ import dev.ashlar.store.replica.Replicas;
  *
  * <ul>
  *   <li>{@code POST /v1/revision?above=} makes a new cluster begin above the revisions of the backup.
- *   <li>{@code PUT /v1/restore} closes the keys to clients, and {@code DELETE /v1/restore} opens them.
+ *   <li>{@code PUT /v1/restore} closes the keys to clients, and {@code POST /v1/restore} opens them.
  * </ul>
  */
 @Singleton
@@ -49,7 +49,7 @@ public class RestoreStepsRoute {
 
     void register(@Observes Router router) {
         calls.post(router, "/v1/revision", this::raise);
-        calls.on(router, "/v1/restore", "PUT, DELETE", (request, name) -> close(request));
+        calls.on(router, "/v1/restore", "PUT, POST", (request, name) -> close(request));
     }
 
     private void raise(HttpServerRequest request) {

@@ -135,7 +135,7 @@ final class ApiRows {
             step("GET", "/v1/backup", "", "200", ""),
             step("POST", "/v1/revision", "", "400 invalid_argument", "revision"),
             step("PUT", "/v1/restore?no=1", "", "400 invalid_argument", "no"),
-            step("DELETE", "/v1/restore?no=1", "", "400 invalid_argument", "no"),
+            step("POST", "/v1/restore?no=1", "", "400 invalid_argument", "no"),
             step("GET", "/v1/keyspaces?no=1", "", "400 invalid_argument", "no"),
             step("PUT", "/v1/keyspaces/Team", "", "400 invalid_argument", "a-z"),
             step("PUT", "/v1/keyspaces/store", "", "400 invalid_argument", "another name"),

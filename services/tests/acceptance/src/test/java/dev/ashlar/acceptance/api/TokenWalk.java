@@ -45,7 +45,7 @@ final class TokenWalk {
             "HEAD   /v1/backup                          401 403 403 403 +",
             "POST   /v1/revision?above=0                401 403 403 403 +",
             "PUT    /v1/restore?no=1                    401 403 403 403 +",
-            "DELETE /v1/restore?no=1                    401 403 403 403 +",
+            "POST   /v1/restore?no=1                    401 403 403 403 +",
             "GET    /v1/keyspaces                       401 +   +   +   +",
             "POST   /v1/keyspaces/default/rows?no=1     401 403 403 403 +",
             "POST   /v1/keyspaces/default/copy?no=1     401 403 403 403 +",
