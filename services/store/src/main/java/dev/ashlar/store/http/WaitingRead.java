@@ -62,7 +62,7 @@ final class WaitingRead {
         first.waits(waiting);
         waiting.stopListening = changes.listen(() -> once.read(first), waiting::changed, waiting::timeIsOver);
         waiting.timer = vertx.setTimer(options.waitMs(), over -> waiting.timeIsOver());
-        // Not the end handler: it is that of the admission. Whoever answers closes this, see Exchange.claim.
+        // Not the end handler: it is that of the admission. Whoever answers closes this, see PendingRequest.claim.
         first.request().response().closeHandler(gone -> waiting.close());
     }
 

@@ -19,6 +19,9 @@ class CiTest {
     @TempDir
     Path checkout;
 
+    @TempDir
+    Path copies;
+
     @BeforeEach
     void copyScripts() throws Exception {
         Programs.copy(ROOT.resolve(".ci"), checkout.resolve(".ci"));
@@ -34,9 +37,9 @@ class CiTest {
     }
 
     private Ended script(String steps) throws Exception {
-        Map<String, String> tools =
-                Map.of("TEST_TOOLS", checkout.resolve("tools").toString());
-        return Programs.run(checkout, tools, "bash", "-c", ". .ci/common; " + steps);
+        Map<String, String> folders =
+                Map.of("TEST_TOOLS", checkout.resolve("tools").toString(), "TMPDIR", copies.toString());
+        return Programs.run(checkout, folders, "bash", "-c", ". .ci/common; " + steps);
     }
 
     private Ended buildNative(String recipe) throws Exception {
@@ -76,6 +79,7 @@ class CiTest {
 
         assertThat(ended.code()).isEqualTo(2);
         assertThat(ended.text()).contains("no builder", "FAILED in: finish_native_build");
+        assertThat(copies).as("keeps the logs").isNotEmptyDirectory();
     }
 
     @Test
