@@ -93,10 +93,15 @@ class FullDiskOfTheLogTest extends SimClusterTest {
         assertThat(full.group(0).leaseValid()).isTrue();
     }
 
+    /** A node that leads no group, so that its restart causes no election. */
     private SimNode startedFollower() {
         cluster.startAll();
         cluster.world.runFor(8 * SECOND);
-        return cluster.follower(0);
+        List<SimNode> followers = new ArrayList<>(cluster.nodes());
+        for (int group = 0; group < cluster.groupCount; group++) {
+            followers.remove(cluster.leader(group).orElseThrow());
+        }
+        return followers.getFirst();
     }
 
     /** Writes nothing until the log has noticed the full disk, so that the node misses no entry. */
