@@ -220,7 +220,10 @@ final class EtcdCopy {
                 .setChangedBytes(keyspace.counters.getChangedBytes());
     }
 
-    /** Deletes the next keys, or else the next older versions, or else opens the empty keyspace at its own revision. */
+    /**
+     * Deletes the next keys, or else the next older versions, or else opens the empty keyspace. A keyspace that had changes
+     * opens one revision later, so that a watch from its last change is canceled as compacted.
+     */
     private void discard(CopyStep step) throws IOException {
         if (!keyspace.isBeingCopied()
                 || progress().getBase() != step.getPosition().getRevision()) {
@@ -235,9 +238,9 @@ final class EtcdCopy {
             return;
         }
         keyspace.leases.endAll();
-        long revision = keyspace.revision();
-        keyspace.counters = opened().setRevision(revision)
-                .setCompacted(revision == Keyspace.FIRST_REVISION ? 0 : revision)
+        long compacted = keyspace.firstAfterHistory();
+        keyspace.counters = opened().setRevision(Math.max(compacted, keyspace.revision()))
+                .setCompacted(compacted)
                 .setUsed(keyspace.counters.getUsed())
                 .build();
     }

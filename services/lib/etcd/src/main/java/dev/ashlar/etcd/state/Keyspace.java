@@ -316,11 +316,18 @@ public class Keyspace {
         }
     }
 
-    /** Reads one page of changes. */
+    /** Reads one page of changes. A restore begins by deleting all history, which counts as compacted from then on. */
     public Changes changes(ChangeQuery query) throws IOException {
-        return counters.getRestoring()
-                ? new Changes(List.of(), counters.getRevision(), 0, counters.getCompacted(), counters.getCompacted())
-                : new ChangeReader(command, rows, versions, counters).read(query);
+        if (!counters.getRestoring()) {
+            return new ChangeReader(command, rows, versions, counters).read(query);
+        }
+        long compacted = firstAfterHistory();
+        return new Changes(List.of(), counters.getRevision(), 0, compacted, compacted);
+    }
+
+    /** The revision after the last change; 0 when there has been no change. */
+    final long firstAfterHistory() {
+        return counters.getRevision() == FIRST_REVISION ? 0 : counters.getRevision() + 1;
     }
 
     /**

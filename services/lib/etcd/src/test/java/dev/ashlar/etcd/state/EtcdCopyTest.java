@@ -244,6 +244,24 @@ class EtcdCopyTest {
         assertThat(begin()).isEqualTo(etcd.revision());
     }
 
+    @Test
+    void changesFromBeforeADiscardedCopyCountAsCompacted() throws IOException {
+        churn(new Random(1), 10);
+        apply(copy, put("mine", "1", 0));
+        apply(copy, KeyspaceCommand.newBuilder().setDeleteRange(deletion("a", "z")));
+        long last = copy.revision();
+
+        long base = begin();
+        Changes during = changes(copy, last, false);
+        step(at(Kind.DISCARD).setPosition(whole(base)));
+        Changes after = changes(copy, last, false);
+
+        assertThat(copy.isBeingRestored()).isFalse();
+        assertThat(List.of(during.compacted(), during.intact(), after.compacted(), after.intact()))
+                .containsOnly(last + 1);
+        assertThat(keys(copy, copy.revision())).isEmpty();
+    }
+
     // ---- Steps
 
     private static CopyPosition whole(long revision) {
