@@ -25,35 +25,29 @@ bench-etcd: build $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP))
 bench-leader-kill: build
 	$(BENCH) leader-kill $(BENCH_ARGS)
 
-# Restart a store that holds 1 GiB: time until it is ready
-bench-restart: build
-	$(BENCH) restart $(BENCH_ARGS)
-
-# Load 1 GiB through the API: memory of the stores (BENCH_ARGS="--hold 600" for flatness)
-bench-load-rss: build
-	$(BENCH) load-rss $(BENCH_ARGS)
+# `large` with 1 GiB: restarts, and the memory of the stores (BENCH_ARGS="--hold 600" for flatness)
+bench-restart bench-load-rss: build
+	$(BENCH) large --gib 1 --hold 0 --page none $(BENCH_ARGS)
 
 # CPU of six idle processes over a minute
 bench-idle: build
 	$(BENCH) idle $(BENCH_ARGS)
 
-ETCD_BENCHMARK ?= benchmark
-
-# etcd's API beside etcd, under etcd's own load generator (ETCD, ETCD_BENCHMARK)
+# The comparison for etcd's API alone, on JVMs (BENCH_ARGS=--native)
 bench-go-client: build
-	$(BENCH) go-client --program "$(ETCD_BENCHMARK)" $(BENCH_ARGS)
+	$(BENCH) compare --workloads put:64,get:64,txn:64,watch:100 --page none --targets jvm,etcd $(BENCH_ARGS)
 
 # 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
 bench-keyspaces: build
 	$(BENCH) keyspaces $(BENCH_ARGS)
 
-# One shard with 1 and 10 GiB: start, lists, expiry, rebuild, backup, restore, memory (needs 60 GiB of disk)
+# One shard with 1 and 10 GiB: updates, compactions, backup, restarts, restore, memory (needs 60 GiB of disk)
 bench-large: build
 	$(BENCH) large $(BENCH_ARGS)
 
-# Transactions, locks and watches beside etcd's, and what tokens cost, into docs/benchmarks.md (ETCD)
+# The comparison for transactions, locks and watches, on JVMs (BENCH_ARGS=--native)
 bench-api: build
-	$(BENCH) api --coordinators 1 $(BENCH_ARGS)
+	$(BENCH) compare --workloads txn:64,http-txn:64,lock:64,http-lock:64,watch:1000 --page none --targets jvm,etcd $(BENCH_ARGS)
 
 OPERATIONS = services/tests/acceptance/target/acceptance-figures/operations.md
 

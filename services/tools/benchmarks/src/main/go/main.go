@@ -17,10 +17,16 @@ import (
 	"time"
 )
 
+const (
+	fillTriesMax = 20
+	progressKeys = 250_000
+)
+
 var (
-	name       = flag.String("workload", "put", "fill, or a workload of docs/benchmarks.md")
+	name       = flag.String("workload", "put", "fill, churn, or a workload of docs/benchmarks.md")
 	endpoints  = flag.String("endpoints", "", "host:port of each server, separated by commas")
 	clients    = flag.Int("clients", 64, "requests in flight; for the workload watch, the watchers")
+	rate       = flag.Int("rate", 0, "requests of all clients in a second; 0 for a closed loop")
 	keys       = flag.Int("keys", 20000, "number of keys")
 	keyBytes   = flag.Int("key-bytes", 24, "size of a key")
 	valueBytes = flag.Int("value-bytes", 256, "size of a value")
@@ -42,29 +48,52 @@ func main() {
 	}
 }
 
-// fill writes every key once.
+// fill writes every key once. Each request writes a batch, and is repeated while the servers refuse it.
 func fill(load *workload) {
 	var workers sync.WaitGroup
-	for first, send := range load.workers {
+	var next atomic.Int64
+	batch := fillBatch()
+	for _, send := range load.workers {
 		workers.Go(func() {
-			for key := first; key < *keys; key += len(load.workers) {
-				must(send(key))
+			for first := int(next.Add(1)-1) * batch; first < *keys; first = int(next.Add(1)-1) * batch {
+				err := send(first)
+				for tries := 1; err != nil && tries < fillTriesMax; tries++ {
+					log.Print(err)
+					time.Sleep(time.Second)
+					err = send(first)
+				}
+				must(err)
+				if first > 0 && first%progressKeys < batch {
+					log.Printf("%d of %d keys", first, *keys)
+				}
 			}
 		})
 	}
 	workers.Wait()
 }
 
-// measure runs a closed loop: each worker sends its next request when it has the response to the last one.
+// due waits until a worker's request with this number is due, and returns that time, from which its latency counts. In a
+// closed loop a request is due when the worker has the response to its last one.
+func due(began time.Time, number int) time.Time {
+	if *rate == 0 {
+		return time.Now()
+	}
+	at := began.Add(time.Duration(number) * time.Second / time.Duration(*rate))
+	time.Sleep(time.Until(at))
+	return at
+}
+
 func measure(load *workload) {
-	start := time.Now().Add(*warmUp)
+	began := time.Now()
+	start := began.Add(*warmUp)
 	end := start.Add(*counted)
 	var failed atomic.Int64
 	var lock sync.Mutex
 	var latencies []time.Duration
-	for _, send := range load.workers {
+	for worker, send := range load.workers {
 		go func() {
-			for sent := time.Now(); sent.Before(end); sent = time.Now() {
+			for number := worker; time.Now().Before(end); number += len(load.workers) {
+				sent := due(began, number)
 				err := send(rand.IntN(*keys))
 				if now := time.Now(); err != nil {
 					if failed.Add(1) == 1 {

@@ -19,6 +19,8 @@ const (
 	listedKeys           = 500
 	objectBytes          = 2048
 	watchWriters         = 8
+	// A prime: its multiples reach every number below a count that it does not divide.
+	fillStride = 7_368_787
 )
 
 type workload struct {
@@ -78,7 +80,11 @@ func etcdRequest(name string, client *clientv3.Client, worker int) request {
 		return err
 	}
 	switch name {
-	case "put", "fill":
+	case "fill":
+		return func(first int) error { return putBatch(client, first) }
+	case "churn":
+		return func(key int) error { return readAndUpdate(client, keyName(key)) }
+	case "put":
 		return func(key int) error { return put(keyName(key)) }
 	case "watch":
 		return func(key int) error { return put("watch/" + keyName(key)) }
@@ -94,6 +100,41 @@ func etcdRequest(name string, client *clientv3.Client, worker int) request {
 	}
 	log.Fatalf("there is no workload %q", name)
 	return nil
+}
+
+// fillBatch is the number of keys in one transaction, within etcd's limits.
+func fillBatch() int {
+	return max(1, min(100, (256<<10)/(*keyBytes+*valueBytes)))
+}
+
+// putBatch writes keys that are spread over all keys, each with a value of its own.
+func putBatch(client *clientv3.Client, first int) error {
+	var puts []clientv3.Op
+	for i := first; i < min(first+fillBatch(), *keys); i++ {
+		puts = append(puts, clientv3.OpPut(keyName(i*fillStride%*keys), randomText(*valueBytes)))
+	}
+	_, err := client.Txn(context.Background()).Then(puts...).Commit()
+	return err
+}
+
+// readAndUpdate replaces an object as Kubernetes' API server does when its cache lacks the object.
+func readAndUpdate(client *clientv3.Client, key string) error {
+	for {
+		found, err := client.Get(context.Background(), key)
+		if err != nil {
+			return err
+		}
+		if len(found.Kvs) == 0 {
+			return fmt.Errorf("the key %s is missing", key)
+		}
+		response, err := client.Txn(context.Background()).
+			If(clientv3.Compare(clientv3.ModRevision(key), "=", found.Kvs[0].ModRevision)).
+			Then(clientv3.OpPut(key, randomText(*valueBytes))).
+			Commit()
+		if err != nil || response.Succeeded {
+			return err
+		}
+	}
 }
 
 // update sends the transaction of Kubernetes' API server: put the object if its revision is unchanged, else read it.

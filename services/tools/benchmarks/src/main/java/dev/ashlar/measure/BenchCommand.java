@@ -9,17 +9,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import dev.ashlar.bench.LoadRun;
-import dev.ashlar.measure.api.ApiFigures;
 import dev.ashlar.measure.compare.Compare;
 import dev.ashlar.measure.figure.BesideJvm;
 import dev.ashlar.measure.figure.Idle;
-import dev.ashlar.measure.figure.LargeData;
 import dev.ashlar.measure.figure.LeaderKill;
-import dev.ashlar.measure.figure.LoadRss;
 import dev.ashlar.measure.figure.Publish;
-import dev.ashlar.measure.figure.Restart;
-import dev.ashlar.measure.keyspace.GoClient;
 import dev.ashlar.measure.keyspace.ManyKeyspaces;
+import dev.ashlar.measure.large.LargeData;
 
 /** Load against a running cluster; its subcommands are the figures of docs/benchmarks.md. */
 @Command(
@@ -28,12 +24,8 @@ import dev.ashlar.measure.keyspace.ManyKeyspaces;
         subcommands = {
             Compare.class,
             LeaderKill.class,
-            Restart.class,
-            LoadRss.class,
             Idle.class,
             BesideJvm.class,
-            ApiFigures.class,
-            GoClient.class,
             ManyKeyspaces.class,
             LargeData.class,
             Publish.class

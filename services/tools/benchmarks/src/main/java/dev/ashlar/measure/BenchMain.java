@@ -13,8 +13,10 @@ public final class BenchMain {
         System.exit(commandLine().execute(arguments));
     }
 
-    private static CommandLine commandLine() {
+    /** An option may be repeated, and the last one wins: {@code BENCH_ARGS} follows the options of a make target. */
+    public static CommandLine commandLine() {
         return new CommandLine(new BenchCommand())
+                .setOverwrittenOptionsAllowed(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     System.err.println("bench: " + failure.getMessage());

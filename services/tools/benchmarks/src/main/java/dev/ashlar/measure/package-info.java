@@ -2,7 +2,5 @@
  * The figures of docs/benchmarks.md, each by one command of {@code make bench-...}: clusters that are started for it,
  * compared with etcd or with an earlier state of themselves. The load comes from {@code services/tools/cli}, which users
  * have as {@code ashlar bench}.
- *
- * <p>Not part of the normal build: the profile {@code measure} adds this module.
  */
 package dev.ashlar.measure;

@@ -15,6 +15,8 @@ import picocli.CommandLine.Option;
 
 import dev.ashlar.bench.LoadOptions;
 import dev.ashlar.measure.process.EtcdBinary;
+import dev.ashlar.measure.process.GoLoadGenerator;
+import dev.ashlar.measure.process.Result;
 import dev.ashlar.measure.process.WorkDirectory;
 import dev.ashlar.measure.report.Machine;
 import dev.ashlar.measure.report.MarkedPage;
@@ -55,6 +57,9 @@ public final class Compare implements Callable<Integer> {
                             + " native-gathered batches puts")
     List<String> targets;
 
+    @Option(names = "--native", description = "short for --targets native,etcd")
+    boolean executables;
+
     @Option(names = "--rounds", defaultValue = "2")
     int rounds;
 
@@ -87,10 +92,11 @@ public final class Compare implements Callable<Integer> {
                 .flatMap(text -> Load.parse(text, clients).stream())
                 .toList();
         Path data = WorkDirectory.empty(dir == null ? home.resolve(".ashlar/bench") : dir);
-        GoLoadGenerator generator = GoLoadGenerator.build(home, data, options);
+        GoLoadGenerator generator = new GoLoadGenerator(
+                GoLoadGenerator.build(home, data), options.keys(), options.keyBytes(), options.valueBytes());
         List<Contestant> running = new ArrayList<>();
         try {
-            for (String name : targets) {
+            for (String name : executables ? List.of("native", Report.ETCD) : targets) {
                 running.add(Contestant.start(
                         name, running.size(), data.resolve(name), home, Optional.ofNullable(released)));
             }
@@ -111,7 +117,7 @@ public final class Compare implements Callable<Integer> {
             throws IOException, InterruptedException {
         System.out.printf(
                 Locale.ROOT, "%s: writing %,d keys, then %d s of load%n", target.name(), options.keys(), burnInSeconds);
-        generator.fill(target);
+        generator.fill(target.cluster(), target.etcdApi());
         JavaLoadGenerator java = new JavaLoadGenerator(options);
         for (Load load : loads.stream()
                 .map(each -> new Load(each.workload(), 1))
@@ -135,7 +141,7 @@ public final class Compare implements Callable<Integer> {
         JavaLoadGenerator java = new JavaLoadGenerator(options);
         return java.isNeeded(target.target(), load)
                 ? java.run(target, load, warmUp, counted)
-                : generator.run(target, load, warmUp, counted);
+                : generator.run(target.job(load), warmUp, counted);
     }
 
     private Report measure(GoLoadGenerator generator, List<Contestant> running, List<Load> loads)

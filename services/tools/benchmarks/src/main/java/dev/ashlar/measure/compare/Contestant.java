@@ -11,6 +11,7 @@ import dev.ashlar.measure.process.AshlarCluster;
 import dev.ashlar.measure.process.Cluster;
 import dev.ashlar.measure.process.EtcdBinary;
 import dev.ashlar.measure.process.EtcdCluster;
+import dev.ashlar.measure.process.GoLoadGenerator;
 
 /** A running cluster of three servers in the comparison. Stores have both APIs on, and three coordinators beside them. */
 record Contestant(String name, TargetName target, Cluster cluster) {
@@ -61,6 +62,13 @@ record Contestant(String name, TargetName target, Cluster cluster) {
     /** The addresses of {@code /v1/kv}; empty for etcd. */
     List<InetSocketAddress> httpApi() {
         return cluster instanceof AshlarCluster ashlar ? ashlar.members() : List.of();
+    }
+
+    /** A load for the Go program. */
+    GoLoadGenerator.Job job(Load load) {
+        Load own = isEtcd() ? load.forEtcd() : load;
+        return new GoLoadGenerator.Job(
+                cluster, own.usesHttpApi() ? httpApi() : etcdApi(), own.workload(), own.clients(), 0);
     }
 
     /** Resident memory of the three servers that hold the data. */

@@ -14,6 +14,7 @@ import dev.ashlar.bench.load.LoadSpec;
 import dev.ashlar.bench.load.Observer;
 import dev.ashlar.bench.load.Target;
 import dev.ashlar.bench.load.Workload;
+import dev.ashlar.measure.process.Result;
 
 /** The load generator of {@code ashlar bench}, for the loads that the Go program lacks. Both use the same keys. */
 record JavaLoadGenerator(LoadOptions options) {

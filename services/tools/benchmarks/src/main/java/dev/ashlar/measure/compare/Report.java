@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import dev.ashlar.bench.report.Markdown;
 import dev.ashlar.bench.report.Numbers;
+import dev.ashlar.measure.process.Result;
 import dev.ashlar.measure.report.BarChart;
 
 /** The results of a comparison, as tables and a picture. Every target must have a result for every load. */

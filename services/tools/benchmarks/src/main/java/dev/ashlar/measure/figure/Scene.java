@@ -61,22 +61,12 @@ public final class Scene {
 
     /** A target that sends each key to its shard's leader. */
     public static Target target(AshlarCluster cluster) {
-        return new AshlarHttp("ashlar", cluster.members(), true, cluster.token());
+        return new AshlarHttp("ashlar", cluster.members(), true, "");
     }
 
-    /** Added to every port. */
-    public int portOffset() {
-        return portOffset;
-    }
-
-    /** How many shards. */
-    public int shards() {
-        return shards;
-    }
-
-    /** How many coordinators. */
-    public int coordinators() {
-        return coordinators;
+    /** The root of the sources. */
+    public Path home() {
+        return home;
     }
 
     private Path file() {

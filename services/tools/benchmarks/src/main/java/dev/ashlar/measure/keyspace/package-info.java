@@ -1,5 +1,2 @@
-/**
- * Figures of etcd's API beside etcd: {@link dev.ashlar.measure.keyspace.GoClient} has its speed, and {@link
- * dev.ashlar.measure.keyspace.ManyKeyspaces} what it costs to give each team an etcd.
- */
+/** What it costs to give each team a keyspace, beside an etcd for each. */
 package dev.ashlar.measure.keyspace;

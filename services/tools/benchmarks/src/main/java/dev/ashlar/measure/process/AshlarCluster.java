@@ -33,7 +33,7 @@ public final class AshlarCluster implements Cluster {
      * @param dir for data and output; existing data is opened again
      * @param basePort stores' API from here, then in steps of 20: their management, peers, then the coordinators' three
      * @param executables native executables instead of jars
-     * @param tokens when the processes ask for tokens
+     * @param limit memory limit of each store
      * @param etcdApi whether the stores serve etcd's API
      */
     public record Options(
@@ -43,7 +43,7 @@ public final class AshlarCluster implements Cluster {
             int shards,
             int basePort,
             boolean executables,
-            Optional<Tokens> tokens,
+            Optional<MemoryLimit> limit,
             boolean etcdApi) {
         private static final int STORES = 3;
         private static final int STEP = 20;
@@ -55,28 +55,28 @@ public final class AshlarCluster implements Cluster {
 
         /** The same cluster from native executables. */
         public Options ofExecutables() {
-            return new Options(home, dir, coordinators, shards, basePort, true, tokens, etcdApi);
+            return new Options(home, dir, coordinators, shards, basePort, true, limit, etcdApi);
         }
 
         /** The same cluster beside this one: in a directory of its own below this one's, with ports above. */
         public Options beside(String name, int ports) {
             return new Options(
-                    home, dir.resolve(name), coordinators, shards, basePort + ports, executables, tokens, etcdApi);
+                    home, dir.resolve(name), coordinators, shards, basePort + ports, executables, limit, etcdApi);
         }
 
         /** The same cluster with another number of shards. */
         public Options withShards(int number) {
-            return new Options(home, dir, coordinators, number, basePort, executables, tokens, etcdApi);
+            return new Options(home, dir, coordinators, number, basePort, executables, limit, etcdApi);
         }
 
-        /** The same cluster, whose processes ask for tokens. */
-        public Options asking(Tokens given) {
-            return new Options(home, dir, coordinators, shards, basePort, executables, Optional.of(given), etcdApi);
+        /** The same cluster, whose stores have a memory limit. */
+        public Options within(Optional<MemoryLimit> given) {
+            return new Options(home, dir, coordinators, shards, basePort, executables, given, etcdApi);
         }
 
         /** The same cluster, whose stores serve etcd's API too. */
         public Options withEtcdApi() {
-            return new Options(home, dir, coordinators, shards, basePort, executables, tokens, true);
+            return new Options(home, dir, coordinators, shards, basePort, executables, limit, true);
         }
 
         private int etcdPort(int store) {
@@ -146,12 +146,15 @@ public final class AshlarCluster implements Cluster {
     private LocalProcess process(Service service, int ordinal, List<String> command) {
         Map<String, String> environment = plan.environment(service, ordinal);
         environment.put("ASHLAR_STOP_TIMEOUT_MS", "0");
-        options.tokens().ifPresent(tokens -> environment.putAll(tokens.environment()));
         if (options.etcdApi() && service == Service.STORE) {
             environment.put("ASHLAR_ETCD_PORT", Integer.toString(options.etcdPort(ordinal)));
         }
         String name = service.name(ordinal);
-        return new LocalProcess(name, command, environment, options.dir().resolve(name + ".log"));
+        List<String> limited = options.limit()
+                .filter(_ -> service == Service.STORE)
+                .map(limit -> limit.apply(name, command))
+                .orElse(command);
+        return new LocalProcess(name, limited, environment, options.dir().resolve(name + ".log"));
     }
 
     /** Waits until every shard has a leader; returns nanoseconds waited. */
@@ -178,7 +181,7 @@ public final class AshlarCluster implements Cluster {
         return plan.ports().of(Service.COORDINATOR, i).readyUrl();
     }
 
-    /** Where the coordinators say whether store {@code i} may be restarted; asks for no token. */
+    /** Where the coordinators say whether store {@code i} may be restarted. */
     public String gateUri(int i) {
         return plan.urls(Service.COORDINATOR).getFirst() + "/v1/gate?statefulset=store&ordinal=" + i;
     }
@@ -186,17 +189,12 @@ public final class AshlarCluster implements Cluster {
     /** Shards and leaders as the stores know them; empty when none answers. */
     public LeaderMap leaders() {
         try {
-            return LeaderMap.fetch(http, Servers.connection(members(), token()), Servers.urls(members()))
+            return LeaderMap.fetch(http, Servers.connection(members(), ""), Servers.urls(members()))
                     .orElse(LeaderMap.NONE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("stopped while asking for the cluster", e);
         }
-    }
-
-    /** What a client shows; empty when nobody asks. */
-    public String token() {
-        return options.tokens().map(Tokens::client).orElse("");
     }
 
     /** API addresses of the stores. */

@@ -1,9 +1,15 @@
 package dev.ashlar.measure.process;
 
 import java.io.IOException;
+import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A directory that belongs to benchmarks: it carries a marker file, and only a directory with one is ever emptied. */
@@ -29,6 +35,26 @@ public final class WorkDirectory {
         Files.createDirectories(dir);
         Files.createFile(marker);
         return dir;
+    }
+
+    /** Size of the files of a running process. Hard links count once, and a file may vanish meanwhile. */
+    public static long size(Path dir) throws IOException {
+        Map<Object, Long> sizes = new HashMap<>();
+        Files.walkFileTree(dir, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                sizes.put(attributes.fileKey(), attributes.size());
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                return failure instanceof NoSuchFileException
+                        ? FileVisitResult.CONTINUE
+                        : super.visitFileFailed(file, failure);
+            }
+        });
+        return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Deletes it with all that is in it. */

@@ -1,2 +1,2 @@
-/** Results as JSON lines, the machine they come from, and the marked part of a page that a command may replace. */
+/** The chart, the machine that results come from, and the marked part of a page that a command may replace. */
 package dev.ashlar.measure.report;

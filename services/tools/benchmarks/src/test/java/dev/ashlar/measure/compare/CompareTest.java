@@ -11,9 +11,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-import dev.ashlar.measure.BenchCommand;
+import dev.ashlar.measure.BenchMain;
 import dev.ashlar.measure.process.EtcdBinary;
 import dev.ashlar.measure.process.EtcdCluster;
+import dev.ashlar.measure.process.Result;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,15 +24,14 @@ class CompareTest {
     @ValueSource(
             strings = {
                 "compare --key-bytes 32 --choice zipf --threads 2 --keys 9 --value-bytes 1 --warm-up 5 --seconds 9",
-                "go-client --program benchmark --native --rounds 1 --page none",
+                "compare --page none --targets jvm,etcd --native --rounds 1 --page none",
+                "large --gib 1 --hold 0 --page none --hold 600 --mib 64 --etcd-api --native",
                 "keyspaces --native"
             })
     void releasedCommandLineIsAccepted(String line) {
         String[] words = line.split(" ", -1);
 
-        CommandLine.ParseResult parsed = new CommandLine(new BenchCommand())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .parseArgs(words);
+        CommandLine.ParseResult parsed = BenchMain.commandLine().parseArgs(words);
 
         assertThat(parsed.subcommand().commandSpec().name()).isEqualTo(words[0]);
     }

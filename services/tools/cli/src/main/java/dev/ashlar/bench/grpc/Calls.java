@@ -51,11 +51,11 @@ interface Calls {
     }
 
     /** The calls of a workload. */
-    static Calls of(Payload payload, dev.ashlar.bench.load.Workload workload, boolean sessionsKept) {
+    static Calls of(Payload payload, dev.ashlar.bench.load.Workload workload) {
         return switch (workload) {
             case PUT, GET, MIXED, LOAD -> new KvCalls(payload);
             case TXN -> new TxnCalls(payload);
-            case LOCK -> new LockCalls(payload, sessionsKept);
+            case LOCK -> new LockCalls(payload);
         };
     }
 }

@@ -19,8 +19,6 @@ import dev.ashlar.common.protobuf.ProtoWriter;
  *   <li>{@code Mutex.Unlock}: KV.DeleteRange of the key.
  *   <li>{@code Session.Close}: Lease.LeaseRevoke.
  * </ol>
- *
- * <p>A program that keeps its session makes the second and third call alone.
  */
 final class LockCalls implements Calls {
     /** How long a lease lasts when nobody keeps it alive, in seconds: the default of a session. */
@@ -39,42 +37,31 @@ final class LockCalls implements Calls {
     /** All leases have this bit, so that all have 9 bytes as a number and 16 digits in a key. */
     private static final long ALL = 1L << 62;
 
-    private static final long KEPT = 1L << 61;
     private static final int CLIENT_BITS = 14;
     private static final int NANOS_BITS = 47;
 
     private final Payload payload;
-    private final boolean kept;
     private final int[] messageBytes = new int[PATHS.length];
 
-    /** @param kept each client has a session with the lease {@link #keptLease} already */
-    LockCalls(Payload payload, boolean kept) {
+    LockCalls(Payload payload) {
         this.payload = payload;
-        this.kept = kept;
         for (int call = 0; call < PATHS.length; call++) {
             messageBytes[call] = PREFIX_BYTES + message(call, payload.key(0), ALL).length;
         }
     }
 
-    /** The lease of a client that keeps its session. */
-    static long keptLease(int client) {
-        return ALL | KEPT | client;
-    }
-
-    private long lease(Client client) {
-        return kept
-                ? keptLease(client.id)
-                : ALL | (client.startNanos & (1L << NANOS_BITS) - 1) << CLIENT_BITS | client.id;
+    private static long lease(Client client) {
+        return ALL | (client.startNanos & (1L << NANOS_BITS) - 1) << CLIENT_BITS | client.id;
     }
 
     @Override
     public int steps() {
-        return kept ? 2 : PATHS.length;
+        return PATHS.length;
     }
 
     @Override
     public int method(Client client) {
-        return client.step + (kept ? LOCK : GRANT);
+        return client.step;
     }
 
     @Override

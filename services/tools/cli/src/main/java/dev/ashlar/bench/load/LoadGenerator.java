@@ -37,11 +37,11 @@ public final class LoadGenerator {
         }
         target.prepare(payload, spec);
         long start = System.nanoTime();
-        // Without a pace every key is written, however long it takes.
-        boolean all = spec.workload() == Workload.LOAD && spec.perSecond() == 0;
+        // Every key is written, however long it takes.
+        boolean all = spec.workload() == Workload.LOAD;
         long from = all ? start : start + spec.warmUp().toNanos();
         long to = all ? Long.MAX_VALUE : from + spec.counted().toNanos();
-        Loop.Shared shared = new Loop.Shared(spec, payload, choice, observer, new AtomicInteger(), start, from, to);
+        Loop.Shared shared = new Loop.Shared(spec, payload, choice, observer, new AtomicInteger(), from, to);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         List<Loop> loops = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();

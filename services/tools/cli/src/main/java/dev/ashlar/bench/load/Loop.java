@@ -24,8 +24,6 @@ import java.util.function.Consumer;
  *   <li>An operation that failed is counted by its outcome; its client pauses {@value #PAUSE_NANOS} ns, so that a dead
  *       server is not hammered.
  *   <li>Every 100 ms operations older than the timeout are failed and their connection is closed.
- *   <li>With a pace operations begin when they are due, each by the client that is idle for longest; one that finds no
- *       idle client begins late, and its latency counts from when it was due.
  *   <li>After the counted time no new operation starts; the loop ends when all answers are in or after the timeout.
  * </ol>
  */
@@ -43,21 +41,17 @@ public final class Loop implements Runnable {
     private final List<Client> clients = new ArrayList<>();
     private final Set<Link> links = new HashSet<>();
     private final ArrayDeque<Client> paused = new ArrayDeque<>();
-    private final ArrayDeque<Client> ready = new ArrayDeque<>();
     private final ArrayList<Link> dirty = new ArrayList<>();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BYTES);
     private final byte[] bytes = new byte[READ_BYTES];
     private final SplittableRandom random;
     private final Counts counts = new Counts();
-    private final long start;
     private final long countFrom;
     private final long countTo;
     private Target.Lane lane;
     private int steps = 1;
-    private long begun;
     private int inFlight;
     private int idle;
-    private boolean over;
 
     /** The state that all loops of a run share. */
     record Shared(
@@ -66,7 +60,6 @@ public final class Loop implements Runnable {
             KeyChoice choice,
             Observer observer,
             AtomicInteger sequence,
-            long start,
             long countFrom,
             long countTo) {}
 
@@ -76,7 +69,6 @@ public final class Loop implements Runnable {
         choice = shared.choice();
         observer = shared.observer();
         sequence = shared.sequence();
-        start = shared.start();
         countFrom = shared.countFrom();
         countTo = shared.countTo();
         random = new SplittableRandom(spec.seed() + index);
@@ -101,16 +93,6 @@ public final class Loop implements Runnable {
 
     Counts counts() {
         return counts;
-    }
-
-    /** When operation {@code i} of a run with a pace is due, {@link System#nanoTime()}; the first is number 0. */
-    public long dueNanos(long i) {
-        return start + i * 1_000_000_000 / spec.perSecond();
-    }
-
-    /** The run has ended, and whatever is open is being closed. */
-    public boolean isOver() {
-        return over;
     }
 
     void attach(Target target) {
@@ -158,24 +140,10 @@ public final class Loop implements Runnable {
     }
 
     private void next(Client client, long now) {
-        if (spec.perSecond() > 0) {
-            ready.add(client);
-        } else if (now >= countTo || !choose(client)) {
+        if (now >= countTo || !choose(client)) {
             idle++;
         } else {
             submit(client, now);
-        }
-    }
-
-    /** With a pace: begins what is due. */
-    private void beginDue(long now) {
-        while (!ready.isEmpty() && (now >= countTo || dueNanos(begun) <= now)) {
-            Client client = ready.poll();
-            if (now >= countTo || !choose(client)) {
-                idle++;
-            } else {
-                submit(client, dueNanos(begun++));
-            }
         }
     }
 
@@ -186,12 +154,9 @@ public final class Loop implements Runnable {
         lane.submit(client);
     }
 
-    /**
-     * A client that failed goes on: with the same key when every key must be written and time plays no part, else with
-     * a new operation.
-     */
+    /** A client that failed goes on: with the same key when every key must be written, else with a new operation. */
     private void resume(Client client, long now) {
-        if (spec.workload() == Workload.LOAD && spec.perSecond() == 0) {
+        if (spec.workload() == Workload.LOAD) {
             submit(client, now);
         } else {
             next(client, now);
@@ -228,7 +193,6 @@ public final class Loop implements Runnable {
             }
             endTurn();
             turns();
-            over = true;
             for (Link link : List.copyOf(links)) {
                 link.close(Outcome.IO);
             }
@@ -244,13 +208,12 @@ public final class Loop implements Runnable {
                 ? Long.MAX_VALUE
                 : countTo + spec.timeout().toNanos();
         while (idle < clients.size()) {
-            selector.select(decode, paused.isEmpty() && ready.isEmpty() ? SWEEP_NANOS / 1_000_000 : 1);
+            selector.select(decode, paused.isEmpty() ? SWEEP_NANOS / 1_000_000 : 1);
             endTurn();
             long now = System.nanoTime();
             while (!paused.isEmpty() && paused.peek().startNanos <= now) {
                 resume(paused.poll(), now);
             }
-            beginDue(now);
             if (now >= sweepAt) {
                 sweepAt = now + SWEEP_NANOS;
                 failOverdue(now - spec.timeout().toNanos());

@@ -63,18 +63,16 @@ class GrpcPiecesTest {
 
     @Test
     void lockMessagesHaveTheSizeThatWasAnnounced() {
-        for (boolean kept : new boolean[] {false, true}) {
-            LockCalls calls = new LockCalls(Payload.of("bench/", 100, 24, 1, 1), kept);
-            assertThat(calls.steps()).isEqualTo(kept ? 2 : 4);
-            Client client = client(99);
-            for (client.startNanos = -1;
-                    client.startNanos < 1_000_000_000_000_000L;
-                    client.startNanos += 400_000_000_000_000L) {
-                for (client.step = 0; client.step < calls.steps(); client.step++) {
-                    ByteBuffer out = ByteBuffer.allocate(calls.messageBytes(client));
-                    calls.encode(client, out);
-                    assertThat(out.remaining()).isZero();
-                }
+        LockCalls calls = new LockCalls(Payload.of("bench/", 100, 24, 1, 1));
+        assertThat(calls.steps()).isEqualTo(4);
+        Client client = client(99);
+        for (client.startNanos = -1;
+                client.startNanos < 1_000_000_000_000_000L;
+                client.startNanos += 400_000_000_000_000L) {
+            for (client.step = 0; client.step < calls.steps(); client.step++) {
+                ByteBuffer out = ByteBuffer.allocate(calls.messageBytes(client));
+                calls.encode(client, out);
+                assertThat(out.remaining()).isZero();
             }
         }
     }

@@ -179,19 +179,6 @@ class HttpLoadTest {
     }
 
     @Test
-    void withAPaceOperationsBeginWhenTheyAreDue() throws Exception {
-        try (TinyServer server = new TinyServer(line -> new TinyServer.Reply(CREATED, false, false));
-                AshlarHttp target = new AshlarHttp("tiny", List.of(server.address()), false, "")) {
-            long start = System.nanoTime();
-            LoadSpec spec = LoadSpec.of(Workload.LOAD, 4, Duration.ZERO, Duration.ofSeconds(25))
-                    .paced(100);
-            LoadResult result = new LoadGenerator(PAYLOAD).run(target, spec, List.of());
-            assertThat(result.operations()).isEqualTo(50);
-            assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(490_000_000);
-        }
-    }
-
-    @Test
     void readOfAnotherSizeIsAWrongAnswer() throws Exception {
         try (TinyServer server =
                 new TinyServer(line -> new TinyServer.Reply(CREATED.replace("201", "200"), false, false))) {

@@ -1,4 +1,4 @@
-package dev.ashlar.measure.compare;
+package dev.ashlar.measure.process;
 
 /**
  * What one target did under one load, in one round or in several.
@@ -6,8 +6,8 @@ package dev.ashlar.measure.compare;
  * @param p99NanosSum the sum of the rounds' 99th percentiles
  * @param cpuSeconds CPU time of all processes of the cluster, coordinators included
  */
-record Result(int rounds, double seconds, long operations, long failed, long p99NanosSum, double cpuSeconds) {
-    Result plus(Result other) {
+public record Result(int rounds, double seconds, long operations, long failed, long p99NanosSum, double cpuSeconds) {
+    public Result plus(Result other) {
         return new Result(
                 rounds + other.rounds,
                 seconds + other.seconds,
@@ -17,15 +17,15 @@ record Result(int rounds, double seconds, long operations, long failed, long p99
                 cpuSeconds + other.cpuSeconds);
     }
 
-    double perSecond() {
+    public double perSecond() {
         return operations / seconds;
     }
 
-    double p99Millis() {
+    public double p99Millis() {
         return p99NanosSum / 1e6 / rounds;
     }
 
-    double cpuMicros() {
+    public double cpuMicros() {
         return cpuSeconds * 1e6 / operations;
     }
 }
