@@ -180,7 +180,9 @@ class KeyTableTest {
                 .isEqualTo(new ScanPage(List.of(), false, false));
 
         while (MvccKeyspace.isUnfinished(step)) {
+            long changes = kv.shard.revision();
             step = clean();
+            assertThat(kv.shard.revision() - changes).as("keys of one entry").isBetween(1L, 2_000L);
         }
 
         assertThat(step.revision()).isEqualTo(before + 1);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -35,6 +34,12 @@ public final class MvccKeyspace extends WritableKeyspace {
     private static final int REVOKED_KEYS_MAX = 10_000;
 
     private static final long REVOKED_BYTES_MAX = 4 << 20;
+
+    /**
+     * Keys that each entry deletes of a larger lease. Such entries follow each other at once, and a busy store that needs an
+     * election timeout for one would lose its leadership before it can acknowledge the revocation.
+     */
+    private static final int REVOCATION_STEP_KEYS = 2_000;
 
     /** Changes after which a step of cleaning is due. A step looks at four times as many rows. */
     private static final long CLEANING_DEBT_MAX = 500;
@@ -128,20 +133,20 @@ public final class MvccKeyspace extends WritableKeyspace {
     }
 
     private Message deleteKeys(Revocation revocation) throws IOException {
-        List<ByteString> keys = new ArrayList<>();
-        long[] bytes = new long[1];
-        BooleanSupplier isFull = () -> keys.size() >= REVOKED_KEYS_MAX || bytes[0] >= REVOKED_BYTES_MAX;
+        List<ByteString> found = new ArrayList<>();
+        StepLimit limit = new StepLimit(isRevoking() ? REVOCATION_STEP_KEYS : REVOKED_KEYS_MAX, REVOKED_BYTES_MAX);
         leases.forEachKeyAfter(revocation.getLease(), revocation.getLastKey(), key -> {
-            keys.add(key);
-            bytes[0] += key.size();
-            return !isFull.getAsBoolean();
+            found.add(key);
+            return limit.add(key.size());
         });
+        List<ByteString> keys =
+                limit.isReached() ? found.subList(0, Math.min(found.size(), REVOCATION_STEP_KEYS)) : found;
         Revision revision = new Revision(this, sequencer);
         for (ByteString key : keys) {
             revision.delete(key);
         }
         KeyspaceCounters.Builder next = revision.commit(counters);
-        if (isFull.getAsBoolean()) {
+        if (limit.isReached()) {
             counters = next.setRevocation(revocation.toBuilder()
                             .setNextChange(revision.nextChange())
                             .setLastKey(keys.getLast()))
