@@ -177,7 +177,8 @@ public final class Migration implements AutoCloseable {
         long revision = source.revision();
         if (status.state() == State.EMPTY && status.keyspaceRevision() > 1 && status.keyspaceRevision() >= revision) {
             throw refused(name + " is at revision " + status.keyspaceRevision() + ", which is not below etcd's "
-                    + revision + "; nothing was changed. Migrate into a new keyspace.");
+                    + revision + "; nothing was changed. Migrate into a new keyspace, or write to etcd until its"
+                    + " revision is higher.");
         }
         return status;
     }
