@@ -15,11 +15,12 @@ BENCH_TARGETS ?= native,jvm,etcd
 BENCH_ARGS ?=
 BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
 	"$(JDK)/bin/java" -jar services/tools/benchmarks/target/ashlar-benchmarks-$(REVISION).jar
+COMPARE = $(BENCH) compare --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS) --warm-up $(BENCH_WARM_UP) \
+	--burn-in $(BENCH_BURN_IN) --rounds $(BENCH_ROUNDS) --targets $(BENCH_TARGETS)
 
 # Compare JVM and native stores with etcd, into docs/benchmarks.md (BENCH_TARGETS, BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
 bench-etcd: build $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP))
-	$(BENCH) compare --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS) --warm-up $(BENCH_WARM_UP) --burn-in $(BENCH_BURN_IN) \
-	  --rounds $(BENCH_ROUNDS) --targets $(BENCH_TARGETS) $(BENCH_ARGS)
+	$(COMPARE) $(BENCH_ARGS)
 
 # 20 kills of leaders under load: how long writes stop
 bench-leader-kill: build
@@ -27,15 +28,18 @@ bench-leader-kill: build
 
 # `large` with 1 GiB: restarts, and the memory of the stores (BENCH_ARGS="--hold 600" for flatness)
 bench-restart bench-load-rss: build
-	$(BENCH) large --gib 1 --hold 0 --page none $(BENCH_ARGS)
+	$(BENCH) large $(if $(filter --gib%,$(BENCH_ARGS)),,--gib 1) --hold 0 --page none $(BENCH_ARGS)
 
 # CPU of six idle processes over a minute
 bench-idle: build
 	$(BENCH) idle $(BENCH_ARGS)
 
+bench-api bench-go-client: BENCH_TARGETS = jvm,etcd
+bench-api bench-go-client: BENCH_BURN_IN = 80
+
 # The comparison for etcd's API alone, on JVMs (BENCH_ARGS=--native)
 bench-go-client: build
-	$(BENCH) compare --workloads put:64,get:64,txn:64,watch:100 --page none --targets jvm,etcd $(BENCH_ARGS)
+	$(COMPARE) --workloads put:64,get:64,txn:64,watch:100 --page none $(BENCH_ARGS)
 
 # 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
 bench-keyspaces: build
@@ -47,7 +51,7 @@ bench-large: build
 
 # The comparison for transactions, locks and watches, on JVMs (BENCH_ARGS=--native)
 bench-api: build
-	$(BENCH) compare --workloads txn:64,http-txn:64,lock:64,http-lock:64,watch:1000 --page none --targets jvm,etcd $(BENCH_ARGS)
+	$(COMPARE) --workloads txn:64,http-txn:64,lock:64,http-lock:64,watch:1000 --page none $(BENCH_ARGS)
 
 OPERATIONS = services/tests/acceptance/target/acceptance-figures/operations.md
 

@@ -20,6 +20,7 @@ import (
 const (
 	fillTriesMax = 20
 	progressKeys = 250_000
+	overdueMax   = 10 * time.Minute
 )
 
 var (
@@ -72,15 +73,13 @@ func fill(load *workload) {
 	workers.Wait()
 }
 
-// due waits until a worker's request with this number is due, and returns that time, from which its latency counts. In a
-// closed loop a request is due when the worker has the response to its last one.
+// due returns the time from which the latency of the request with this number counts. In a closed loop a request is due
+// when its worker has the response to the last one.
 func due(began time.Time, number int) time.Time {
 	if *rate == 0 {
 		return time.Now()
 	}
-	at := began.Add(time.Duration(number) * time.Second / time.Duration(*rate))
-	time.Sleep(time.Until(at))
-	return at
+	return began.Add(time.Duration(number) * time.Second / time.Duration(*rate))
 }
 
 func measure(load *workload) {
@@ -90,10 +89,12 @@ func measure(load *workload) {
 	var failed atomic.Int64
 	var lock sync.Mutex
 	var latencies []time.Duration
+	var workers sync.WaitGroup
 	for worker, send := range load.workers {
-		go func() {
-			for number := worker; time.Now().Before(end); number += len(load.workers) {
+		workers.Go(func() {
+			for number := worker; due(began, number).Before(end); number += len(load.workers) {
 				sent := due(began, number)
+				time.Sleep(time.Until(sent))
 				err := send(rand.IntN(*keys))
 				if now := time.Now(); err != nil {
 					if failed.Add(1) == 1 {
@@ -105,13 +106,18 @@ func measure(load *workload) {
 					lock.Unlock()
 				}
 			}
-		}()
+		})
 	}
 
 	time.Sleep(time.Until(start))
 	eventsBefore := load.events.Load()
 	fmt.Println("counting")
 	time.Sleep(time.Until(end))
+	if *rate > 0 {
+		// Requests that are overdue at the end count too, or a stall would hide them.
+		time.AfterFunc(overdueMax, func() { log.Fatalf("requests are overdue by more than %s", overdueMax) })
+		workers.Wait()
+	}
 
 	lock.Lock()
 	if len(latencies) == 0 {

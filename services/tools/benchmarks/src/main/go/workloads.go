@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"sync/atomic"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
@@ -44,6 +45,11 @@ func newWorkload(name string, servers []string) *workload {
 	for i := range connections {
 		var err error
 		connections[i], err = clientv3.New(clientv3.Config{Endpoints: []string{servers[i%len(servers)]}})
+		must(err)
+		// The client connects with its first request, which must not be a counted one.
+		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+		_, err = connections[i].Get(ctx, keyName(0))
+		cancel()
 		must(err)
 	}
 	workers := *clients

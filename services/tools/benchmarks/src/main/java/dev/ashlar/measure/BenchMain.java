@@ -13,7 +13,7 @@ public final class BenchMain {
         System.exit(commandLine().execute(arguments));
     }
 
-    /** An option may be repeated, and the last one wins: {@code BENCH_ARGS} follows the options of a make target. */
+    /** {@code BENCH_ARGS} may repeat an option of a make target. It replaces a single value, and adds to a list. */
     public static CommandLine commandLine() {
         return new CommandLine(new BenchCommand())
                 .setOverwrittenOptionsAllowed(true)

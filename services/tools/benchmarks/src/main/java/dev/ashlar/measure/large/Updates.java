@@ -3,10 +3,12 @@ package dev.ashlar.measure.large;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -22,6 +24,7 @@ import dev.ashlar.measure.figure.Scene;
 import dev.ashlar.measure.process.AshlarCluster;
 import dev.ashlar.measure.process.GoLoadGenerator;
 import dev.ashlar.measure.process.Result;
+import dev.ashlar.measure.process.Waiting;
 import dev.ashlar.measure.process.WorkDirectory;
 
 /**
@@ -64,6 +67,9 @@ final class Updates {
 
     void runFor(int seconds) throws IOException, InterruptedException {
         while (windows * WINDOW_S < seconds) {
+            if (windows % periodWindows == 0) {
+                compact();
+            }
             boolean isCompacting =
                     windows >= periodWindows && windows % periodWindows * COMPACTION_SHARE < periodWindows;
             sizes.add(window(isCompacting ? Phase.COMPACTION : Phase.QUIET));
@@ -77,9 +83,7 @@ final class Updates {
     }
 
     private Size window(Phase phase) throws IOException, InterruptedException {
-        if (windows++ % periodWindows == 0) {
-            compact();
-        }
+        windows++;
         Result result = generator.run(job, 0, WINDOW_S);
         results.merge(phase, result, Result::plus);
         Size size = new Size(
@@ -96,18 +100,26 @@ final class Updates {
         return size;
     }
 
-    private void compact() throws IOException {
-        String url = "http://127.0.0.1:" + cluster.etcdMembers().getFirst().getPort() + "/v3/kv/";
-        HttpProbe.Answer response = periodRevision == 0
-                ? HttpProbe.post(url + "range", "{\"key\":\"YQ==\"}")
-                : HttpProbe.post(url + "compaction", "{\"revision\":" + periodRevision + "}");
-        if (response.status() != 200) {
-            throw new IllegalStateException("the compaction to revision " + periodRevision + " failed: " + response);
+    /** The stores may have compacted further on their own, or for an attempt whose response came too late. */
+    private void compact() throws IOException, InterruptedException {
+        if (periodRevision > 0) {
+            post("compaction", "{\"revision\":" + periodRevision + "}");
         }
         periodRevision = new ObjectMapper()
-                .readTree(response.body())
+                .readTree(post("range", "{\"key\":\"YQ==\"}"))
                 .at("/header/revision")
                 .asLong();
+    }
+
+    private String post(String call, String json) throws InterruptedException {
+        String url = "http://127.0.0.1:" + cluster.etcdMembers().getFirst().getPort() + "/v3/kv/" + call;
+        AtomicReference<String> body = new AtomicReference<>();
+        Waiting.until("a response to " + url, Duration.ofMinutes(1), () -> {
+            HttpProbe.Answer response = HttpProbe.post(url, json);
+            body.set(response.body());
+            return response.status() == 200 || response.body().contains("has been compacted");
+        });
+        return body.get();
     }
 
     private long largest(ToLongFunction<LocalProcess> bytes) {

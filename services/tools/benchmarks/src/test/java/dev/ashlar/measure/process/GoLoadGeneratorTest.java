@@ -37,7 +37,7 @@ class GoLoadGeneratorTest {
             Result watched = generator.run(new GoLoadGenerator.Job(etcd, etcd.members(), "watch", 6, 0), 1, 2);
 
             assertThat(count.body()).contains("\"count\":\"1234\"");
-            assertThat(paced.operations()).isBetween(1L, 40L);
+            assertThat(paced.operations()).isEqualTo(30);
             assertThat(watched.operations()).isPositive();
             assertThat(paced.failed() + watched.failed()).isZero();
         }
