@@ -28,8 +28,21 @@ class PublicSuitesTest {
     private static final long MINUTES_MAX = 60;
     /** Time between two changes of the leader. */
     private static final long MOVE_EVERY_S = 3;
-    /** Test of the suite {@code original} that expects one member. Any cluster of three fails it, so it runs on one store. */
-    private static final String FOR_ONE_MEMBER = "common/TestMemberList/NoTLS";
+    /** The only variant of etcd's tests in {@code common} that runs against another server. */
+    private static final String VARIANT = "/NoTLS";
+
+    /** A test of the suite {@code original} whose assumption only one store meets, and its message when that is why it fails. */
+    private record ForOneStore(String test, String message) {}
+
+    private static final ForOneStore ONE_MEMBER =
+            new ForOneStore("common/TestMemberList", "should have 1 item(s), but has 3");
+
+    /**
+     * A change of the leader extends a lease, also in etcd. This test waits longer when it sees such a change, which it cannot
+     * on a server that it has not started.
+     */
+    private static final ForOneStore ONE_LEADER =
+            new ForOneStore("common/TestLeaseGrantTimeToLiveExpired", "expected: -1");
 
     @Test
     void followerAnswersAsTheOriginal() throws IOException, InterruptedException {
@@ -39,7 +52,7 @@ class PublicSuitesTest {
 
             assertThat(suites.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
 
-            check(suites, "etcd-suites.log");
+            check(suites, "etcd-suites.log", List.of(ONE_MEMBER));
         }
     }
 
@@ -55,7 +68,7 @@ class PublicSuitesTest {
                 moves++;
             }
 
-            check(suites, "etcd-suites-moves.log");
+            check(suites, "etcd-suites-moves.log", List.of(ONE_MEMBER, ONE_LEADER));
             assertThat(moves).isPositive();
         }
     }
@@ -87,7 +100,9 @@ class PublicSuitesTest {
         return suites;
     }
 
-    private static void check(Process suites, String output) throws IOException, InterruptedException {
+    /** All tests must pass, those of {@code repeatable} at least when they are repeated on one store. */
+    private static void check(Process suites, String output, List<ForOneStore> repeatable)
+            throws IOException, InterruptedException {
         List<String> lines = Files.readAllLines(Path.of("target", output));
         String notPassed =
                 lines.stream().filter(line -> !line.startsWith("pass ")).collect(Collectors.joining("\n"));
@@ -95,28 +110,33 @@ class PublicSuitesTest {
                 .filter(line -> line.startsWith("fail "))
                 .map(line -> line.split(" ", -1)[1])
                 .toList();
-        if (!failed.equals(List.of(FOR_ONE_MEMBER))) {
+        List<ForOneStore> repeated = repeatable.stream()
+                .filter(each -> failed.contains(each.test() + VARIANT))
+                .toList();
+        if (repeated.isEmpty() || repeated.size() < failed.size()) {
             assertThat(suites.exitValue()).as(notPassed).isZero();
             return;
         }
-        assertThat(notPassed).contains("should have 1 item(s), but has 3");
         assertThat(lines)
                 .as(notPassed)
-                .filteredOn(line -> line.matches("\\d+ passed, [01] failed, \\d+ skipped"))
+                .filteredOn(line -> line.matches("\\d+ passed, (0|" + failed.size() + ") failed, \\d+ skipped"))
                 .hasSameSizeAs(SUITES.split(","));
-        passesOnOneStore();
+        for (ForOneStore each : repeated) {
+            assertThat(notPassed).contains(each.message());
+            passesOnOneStore(each.test());
+        }
     }
 
-    private static void passesOnOneStore() throws IOException, InterruptedException {
+    private static void passesOnOneStore(String test) throws IOException, InterruptedException {
         String output = "etcd-suites-one.log";
         try (EtcdCluster etcd = EtcdCluster.start("etcd-suites-one", 1).finalized()) {
             ProcessBuilder one = suites(etcd.cluster().stores().getFirst(), "original", output);
-            one.environment().put("ONLY", "^common/TestMemberList$");
+            one.environment().put("ONLY", "^" + test + "$");
 
             assertThat(one.start().waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
 
             assertThat(Files.readAllLines(Path.of("target", output)))
-                    .anyMatch(line -> line.startsWith("pass " + FOR_ONE_MEMBER));
+                    .anyMatch(line -> line.startsWith("pass " + test + VARIANT));
         }
     }
 }
