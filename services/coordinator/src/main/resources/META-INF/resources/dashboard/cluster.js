@@ -87,7 +87,7 @@ function storeRow(view, store) {
     store.last_seen_ms_ago < 0 ? '' : size(store.data_bytes),
     `holds ${store.replicas}, leads ${led.length}`,
     phaseOf(store) === 'down' ? '' : requests(store.load),
-    store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
+    phaseOf(store) !== 'down' && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',
     el('span', { className: 'buttons' }, ...orders),
   ];
 }
