@@ -46,9 +46,9 @@ func newWorkload(name string, servers []string) *workload {
 		var err error
 		connections[i], err = clientv3.New(clientv3.Config{Endpoints: []string{servers[i%len(servers)]}})
 		must(err)
-		// The client connects with its first request, which must not be a counted one.
+		// The client connects with its first request, which must not be a counted one. This read needs no quorum.
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		_, err = connections[i].Get(ctx, keyName(0))
+		_, err = connections[i].Get(ctx, keyName(0), clientv3.WithSerializable())
 		cancel()
 		must(err)
 	}
