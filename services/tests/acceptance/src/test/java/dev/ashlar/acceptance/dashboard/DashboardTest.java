@@ -118,7 +118,9 @@ class DashboardTest extends Dashboard {
         browser.awaitText("was killed, crashed or lost power");
         browser.awaitTrue("document.querySelectorAll('.process.serving').length === 2");
         assertThat(texts(".row.lane > span:first-child")).containsExactly("store-0", "coordinator-0");
-        assertThat(texts(".row.marks")).anyMatch(row -> row.startsWith("Restarts") && row.endsWith("2 in all"));
+        // The count follows the event, with the next point of the timeline.
+        browser.awaitTrue("[...document.querySelectorAll('.row.marks')]"
+                + ".some(row => row.textContent.startsWith('Restarts') && row.textContent.endsWith('2 in all'))");
         picture("live", WIDE, false);
         picture("live-dark", WIDE, true);
         picture("live-phone", PHONE, true);
