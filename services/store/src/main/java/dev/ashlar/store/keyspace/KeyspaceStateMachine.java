@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
 
-import org.rocksdb.RocksIterator;
-
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
@@ -38,10 +36,10 @@ import dev.ashlar.raft.state.StateView;
  */
 public abstract class KeyspaceStateMachine extends RocksStateMachine implements KeyspaceReader {
     /** Changes of this turn, over the written rows. */
-    private final Overlay turn = new Overlay(new Written());
+    private final Overlay turn;
 
     private final Table.Changing rows = new Turn();
-    private final Table newest = new Newest();
+    private final Table newest = new NewestRows(database());
     private final RowCache cache;
 
     /** Counters of the keyspaces that this turn has changed. Every command changes them, and the batch gets them once. */
@@ -65,6 +63,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
             RocksResources resources, RowCache cache, Path directory, int firstVersion, int newestVersion) {
         super(resources, directory, firstVersion, newestVersion);
         this.cache = cache;
+        this.turn = new Overlay(new WrittenRows(database(), cache, () -> stateInCache));
     }
 
     /** Must be called when all rows were replaced. */
@@ -87,7 +86,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** The rows of a view, for any thread. */
     protected final Table rowsOf(StateView view) {
-        return new Viewed(view);
+        return new ViewedRows(database(), view);
     }
 
     /** Sets the keyspaces that were loaded from {@link #rows}. */
@@ -189,12 +188,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** Runs a read on a view of the shard. */
     public final <T> T readKeyspace(StateView view, int number, Read<T> read) throws IOException {
-        return read.from(Keyspace.view(new Viewed(view), number));
+        return read.from(Keyspace.view(rowsOf(view), number));
     }
 
     /** Reads the list of the keyspaces on a view of the shard. */
     public final KeyspaceList readKeyspaces(StateView view) throws IOException {
-        return Keyspaces.list(new Viewed(view));
+        return Keyspaces.list(rowsOf(view));
     }
 
     /** Rows as the engine thread changes them. */
@@ -243,95 +242,5 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
             }
             batch().delete(key);
         }
-    }
-
-    /** Written rows, for the engine thread. */
-    private final class Written implements Table {
-        @Override
-        public Optional<byte[]> get(byte[] key) throws IOException {
-            Optional<byte[]> known = cache.get(stateInCache, key);
-            if (known != null) {
-                return known;
-            }
-            Optional<byte[]> row = readWritten(key);
-            cache.read(stateInCache, key, row);
-            return row;
-        }
-
-        @Override
-        public Optional<Head> head(byte[] key, int bytesMax) throws IOException {
-            byte[] bytes = new byte[bytesMax];
-            int length = readBeginning(key, bytes);
-            return length < 0 ? Optional.empty() : Optional.of(new Head(bytes, length));
-        }
-
-        @Override
-        public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walkCold(low, high, iterator -> visit(iterator, visitor));
-        }
-
-        @Override
-        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walkCold(low, high, iterator -> visitBackward(iterator, visitor));
-        }
-    }
-
-    /** Rows as they are written at each moment, for any thread. */
-    private final class Newest implements Table {
-        @Override
-        public Optional<byte[]> get(byte[] key) throws IOException {
-            return readWritten(key);
-        }
-
-        @Override
-        public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walk(low, high, true, iterator -> visit(iterator, visitor));
-        }
-
-        @Override
-        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walk(low, high, true, iterator -> visitBackward(iterator, visitor));
-        }
-    }
-
-    /** Rows at one moment, for any thread. */
-    private final class Viewed implements Table {
-        private final StateView view;
-
-        Viewed(StateView view) {
-            this.view = view;
-        }
-
-        @Override
-        public Optional<byte[]> get(byte[] key) throws IOException {
-            return read(view, key);
-        }
-
-        @Override
-        public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walk(view, low, high, iterator -> visit(iterator, visitor));
-        }
-
-        @Override
-        public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
-            walk(view, low, high, iterator -> visitBackward(iterator, visitor));
-        }
-    }
-
-    /** Visits the rows within the bounds of an iterator. It takes no step after the last one, which may pass many tombstones. */
-    private static boolean visit(RocksIterator iterator, Table.Visitor visitor) throws IOException {
-        iterator.seekToFirst();
-        while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
-            iterator.next();
-        }
-        return true;
-    }
-
-    private static boolean visitBackward(RocksIterator iterator, Table.Visitor visitor) throws IOException {
-        iterator.seekToLast();
-        while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
-            iterator.prev();
-        }
-        return true;
     }
 }

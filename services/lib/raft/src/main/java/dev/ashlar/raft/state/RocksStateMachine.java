@@ -152,9 +152,14 @@ public abstract class RocksStateMachine implements StateMachine {
 
     /** Scan with an iterator over a consistent view of the written data. */
     @FunctionalInterface
-    protected interface Walk<T> {
+    public interface Walk<T> {
         /** Must not call the state machine, because the scan runs inside the guard. */
         T walk(RocksIterator iterator) throws IOException;
+    }
+
+    /** The database, for reads of written data. */
+    protected final StateDatabase database() {
+        return database;
     }
 
     /** Size of the files that hold the flushed data. Any thread. */

@@ -36,7 +36,7 @@ import dev.ashlar.raft.SnapshotFiles;
  * <p>Any thread may read, flush and take snapshots. {@link #open}, {@link #write}, {@link #replace} and {@link #close}
  * are for the state machine, which calls one of them at a time.
  */
-final class StateDatabase {
+public final class StateDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(StateDatabase.class);
 
     /** More than RocksDB writes when it opens a database, and less than the log leaves free by default. */
@@ -239,7 +239,7 @@ final class StateDatabase {
     // ---- reading
 
     /** The value of a key, null when it does not exist. */
-    byte[] get(byte[] key) throws IOException {
+    public byte[] get(byte[] key) throws IOException {
         long stamp = guard.enter();
         try {
             return opened().get(readOptions, key);
@@ -254,7 +254,7 @@ final class StateDatabase {
      * Copies the beginning of a value into {@code into}. Returns the length of the whole value in bytes, -1 when the
      * key does not exist.
      */
-    int getBeginning(byte[] key, byte[] into) throws IOException {
+    public int getBeginning(byte[] key, byte[] into) throws IOException {
         long stamp = guard.enter();
         try {
             return opened().get(readOptions, key, into);
@@ -266,7 +266,7 @@ final class StateDatabase {
     }
 
     /** The value of a key in a view, null when it does not exist. */
-    byte[] get(StateView view, byte[] key) throws IOException {
+    public byte[] get(StateView view, byte[] key) throws IOException {
         long stamp = guard.enter();
         try {
             checkOpen(view);
@@ -312,12 +312,12 @@ final class StateDatabase {
      * Scans the rows from {@code low} (inclusive) to {@code high} (exclusive). The bound of the iterator also stops it
      * among deleted rows, each of which costs as much to skip as an existing one.
      */
-    <T> T walk(byte[] low, byte[] high, boolean cached, RocksStateMachine.Walk<T> walk) throws IOException {
+    public <T> T walk(byte[] low, byte[] high, boolean cached, RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> walkRange(low, high, options -> options.setFillCache(cached), walk));
     }
 
     /** Scans a range for the state machine itself, without filling the cache. Never refused. */
-    <T> T walkCold(byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
+    public <T> T walkCold(byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
         long stamp = guard.enter();
         try {
             return walkRange(low, high, options -> options.setFillCache(false), walk);
@@ -389,7 +389,7 @@ final class StateDatabase {
     }
 
     /** Like {@link #walk(byte[], byte[], boolean, RocksStateMachine.Walk)} with the cache, in a view. */
-    <T> T walk(StateView view, byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
+    public <T> T walk(StateView view, byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> {
             checkOpen(view);
             return walkRange(low, high, options -> options.setSnapshot(view.snapshot()), walk);
