@@ -3,25 +3,26 @@ package dev.ashlar.store.keyspace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
+
+import org.jboss.logging.Logger;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.DeletionSize;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.KeyRead;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Overlay;
 import dev.ashlar.etcd.state.ResponseSize;
-import dev.ashlar.etcd.state.RowKey;
 import dev.ashlar.etcd.state.RowKeys;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.etcd.state.Versions;
@@ -29,21 +30,21 @@ import dev.ashlar.raft.Command;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.RocksStateMachine;
 import dev.ashlar.raft.state.StateView;
+import dev.ashlar.raft.state.TurnBatch;
 
 /**
  * Part of a shard's state machine that has the keyspaces. The subclass passes their commands to {@link #applyToKeyspace},
  * and tells when rows were written or replaced. Readers see the changes when a turn was written.
  */
 public abstract class KeyspaceStateMachine extends RocksStateMachine implements KeyspaceReader {
+    private static final Logger LOG = Logger.getLogger(KeyspaceStateMachine.class);
+
     /** Changes of this turn, over the written rows. */
     private final Overlay turn;
 
-    private final Table.Changing rows = new Turn();
+    private final Turn rows = new Turn();
     private final Table newest = new NewestRows(database());
     private final RowCache cache;
-
-    /** Counters of the keyspaces that this turn has changed. Every command changes them, and the batch gets them once. */
-    private final Map<RowKey, byte[]> counters = new HashMap<>();
 
     private final VisibleKeyspaces visible = new VisibleKeyspaces();
 
@@ -63,6 +64,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
             RocksResources resources, RowCache cache, Path directory, int firstVersion, int newestVersion) {
         super(resources, directory, firstVersion, newestVersion);
         this.cache = cache;
+        batch().include(rows);
         this.turn = new Overlay(new WrittenRows(database(), cache, () -> stateInCache));
     }
 
@@ -70,7 +72,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     protected final void forgetRows() {
         isWriting = true;
         turn.clear();
-        counters.clear();
+
         stateInCache = cache.newState();
     }
 
@@ -137,8 +139,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** Must be called before a turn is written. */
     protected final void keyspacesToBeWritten() {
-        counters.forEach((key, row) -> batch().put(key.bytes(), row));
-        counters.clear();
+
         isWriting = true;
     }
 
@@ -197,7 +198,35 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     }
 
     /** Rows as the engine thread changes them. */
-    private final class Turn implements Table.Changing {
+    private final class Turn implements Table.Changing, TurnBatch.Source {
+        @Override
+        public int count() {
+            return turn.count();
+        }
+
+        @Override
+        public long bytes() {
+            return turn.bytes();
+        }
+
+        @Override
+        public void forEach(BiConsumer<byte[], byte[]> visitor) {
+            turn.forEach(visitor);
+        }
+
+        /** The entry comes from a leader of release 0.2.0, or from one with a larger heap, if it exceeds the limit. */
+        @Override
+        public void expect(long bytes) {
+            long needed = batch().sizeBytes() + bytes;
+            if (needed > DeletionSize.bytesMax()) {
+                LOG.warnf(
+                        "log entry %d deletes keys whose rows take at least %d MiB, and the heap has %d MiB. If this store now"
+                                + " ends with OutOfMemoryError, no data is lost: start it once with a heap of %d MiB"
+                                + " (runbook: \"A store crashes on one log entry\")",
+                        appliedIndex() + 1, needed >> 20, Runtime.getRuntime().maxMemory() >> 20, (4 * needed) >> 20);
+            }
+        }
+
         @Override
         public Optional<byte[]> get(byte[] key) throws IOException {
             // The cache has no copies of values, and what a command reads must not depend on the cache (S3).
@@ -226,21 +255,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         public void put(byte[] key, byte[] value) {
             turn.put(key, value);
             cache.changed(stateInCache, key, Optional.of(value));
-            if (RowKeys.isCounters(key)) {
-                counters.put(RowKey.of(key), value);
-            } else {
-                batch().put(key, value);
-            }
         }
 
         @Override
         public void delete(byte[] key) {
             turn.delete(key);
             cache.changed(stateInCache, key, Optional.empty());
-            if (RowKeys.isCounters(key)) {
-                counters.remove(RowKey.of(key));
-            }
-            batch().delete(key);
         }
     }
 }

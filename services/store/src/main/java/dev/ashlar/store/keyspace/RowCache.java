@@ -84,7 +84,7 @@ public final class RowCache {
 
     /** Must be called with every change of a row. Rows that nobody has read are not cached. */
     void changed(int state, byte[] key, Optional<byte[]> row) {
-        int place = find(tag(state, key), key);
+        int place = key.length < PLACE_BYTES ? find(tag(state, key), key) : -1;
         if (place >= 0) {
             write(place, key, row);
         }

@@ -55,6 +55,11 @@ final class ByteReader {
         return value;
     }
 
+    void skipBlock() {
+        int length = length(Integer.MAX_VALUE);
+        at += length;
+    }
+
     /** Reads a block of at most {@code bytesMax} bytes. */
     byte[] block(int bytesMax) {
         int length = length(bytesMax);

@@ -54,6 +54,13 @@ final class History {
 
     private static final int PRUNED_PER_ENTRY_MAX = 512;
     private static final int LOOK_AHEAD_ROWS = 512;
+    private static final int CHUNK_BYTES = 32 << 10;
+
+    /** Size above which readers get a row in parts. The row of a range deletion has up to 49 MiB. */
+    private static final int PART_BYTES = 4 << 20;
+
+    /** RocksDB cannot read from the middle of a row, so readers of large rows take turns. */
+    private static final Object LARGE_READ = new Object();
     /** Limit for one read ahead. Rows are read whole, and the engine thread waits meanwhile. */
     private static final int LOOK_AHEAD_BYTES = 1 << 20;
 
@@ -70,6 +77,9 @@ final class History {
     /** Rows of this turn, which the database does not have yet. */
     private final List<RowMeta> turn = new ArrayList<>();
 
+    /** The earlier events of a large entry. One growing array would take up to three times their size. */
+    private final List<byte[]> chunks = new ArrayList<>();
+
     private ByteWriter events = new ByteWriter(1024);
     private long first;
     private long count;
@@ -85,6 +95,7 @@ final class History {
     void reset() {
         oldest.clear();
         turn.clear();
+        chunks.clear();
         events = new ByteWriter(1024);
         count = 0;
         hasReferences = false;
@@ -117,6 +128,10 @@ final class History {
         if (count++ == 0) {
             first = revision;
         }
+        if (events.size() >= CHUNK_BYTES) {
+            chunks.add(events.toBytes());
+            events = new ByteWriter(2 * CHUNK_BYTES);
+        }
         events.one(kind);
         events.block(name);
     }
@@ -128,6 +143,9 @@ final class History {
         boolean written = count > 0;
         if (written) {
             int plainBytes = ByteWriter.varintBytes(counters.timeMs) + ByteWriter.varintBytes(count) + events.size();
+            for (byte[] chunk : chunks) {
+                plainBytes += chunk.length;
+            }
             long bytes = plainBytes + referredBytes;
             ByteWriter row = new ByteWriter(plainBytes + (hasReferences ? 1 + ByteWriter.varintBytes(bytes) : 0));
             row.varint(counters.timeMs);
@@ -136,6 +154,8 @@ final class History {
                 row.varint(bytes);
             }
             row.varint(count);
+            chunks.forEach(row::raw);
+            chunks.clear();
             row.raw(events);
             batch.put(Rows.history(first), row.toBytes());
             turn.add(new RowMeta(first, count, bytes, counters.timeMs));
@@ -240,6 +260,7 @@ final class History {
 
     /**
      * Reads rows, beginning with the one that has the event after {@code after}, up to a size or a single larger row.
+     * Of a row above {@link #PART_BYTES}, the result has the next part.
      * Any thread may call this.
      */
     static HistoryRows read(RocksIterator iterator, long after, int bytesMax) throws IOException {
@@ -254,6 +275,7 @@ final class History {
             return new HistoryRows(rows, counters.revision, true);
         }
         List<StoredRow> stored = new ArrayList<>();
+        byte[] header = new byte[HEADER_BYTES];
         long bytes = 0;
         iterator.seekForPrev(Rows.history(after + 1));
         for (long last = after; last < counters.revision && bytes < bytesMax; ) {
@@ -261,6 +283,15 @@ final class History {
             // be tombstones, and passing over them would cost more than all the rest.
             if (!at(iterator)) {
                 throw new IOException("the history has no row for revision " + (last + 1));
+            }
+            int size = iterator.value(header);
+            if (meta(iterator.key(), new ByteReader(header, 0, Math.min(size, header.length)), size)
+                            .bytes()
+                    > PART_BYTES) {
+                if (stored.isEmpty()) {
+                    return new HistoryRows(List.of(part(iterator, after)), counters.revision, false);
+                }
+                break;
             }
             byte[] value = iterator.value();
             ByteReader events = new ByteReader(value, 0, value.length);
@@ -280,6 +311,43 @@ final class History {
             rows.add(row.withValues(values));
         }
         return new HistoryRows(rows, counters.revision, false);
+    }
+
+    /** Reads the events after a revision from the large row at the iterator, as a row of about {@link #PART_BYTES}. */
+    private static HistoryRows.Row part(RocksIterator iterator, long after) throws IOException {
+        synchronized (LARGE_READ) {
+            byte[] value = iterator.value();
+            ByteReader events = new ByteReader(value, 0, value.length);
+            RowMeta whole = meta(iterator.key(), events, value.length);
+            long end = whole.first() + whole.count();
+            if (after + 1 >= end) {
+                throw new IOException("the history has no row for revision " + (after + 1));
+            }
+            for (long revision = whole.first(); revision <= after; revision++) {
+                skipEvent(events);
+            }
+            int from = events.position();
+            long count = 0;
+            long bytes = 0;
+            for (; after + 1 + count < end && bytes < PART_BYTES; count++) {
+                bytes += skipEvent(events);
+            }
+            RowMeta part = Rows.good(events, new RowMeta(after + 1, count, HEADER_BYTES + bytes, whole.timeMs()));
+            return new StoredRow(part, new ByteReader(value, from, events.position()))
+                    .withValues(new ValueReference.Reader(iterator));
+        }
+    }
+
+    /** Passes over an event, and returns its size with the value that it refers to. */
+    private static long skipEvent(ByteReader events) throws IOException {
+        int from = events.position();
+        int kind = events.one();
+        events.skipBlock();
+        long referred = kind == REFERENCE ? ValueReference.read(events).valueBytes() : 0;
+        if (kind == HistoryEvent.Kind.PUT.ordinal()) {
+            events.skipBlock();
+        }
+        return referred + events.position() - from;
     }
 
     /** Row whose events are still to be read. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 import dev.ashlar.common.Limits;
 
 /**
- * Part of a shard's history: whole rows, in order. Immutable.
+ * Part of a shard's history: rows in order. A large stored row comes in parts, each in the form of a row. Immutable.
  *
  * @param revision revision of the shard when the rows were read
  * @param compacted whether the requested events are no longer in the history; there are no rows then

@@ -121,7 +121,7 @@ public final class EtcdTxn {
         if (compare.getTarget() != Compare.CompareTarget.VALUE) {
             return holdsForAll(compare, range);
         }
-        List<Versions.Found> all = versions.newestIn(range);
+        List<Versions.Found> all = versions.readableIn(range);
         for (Versions.Found found : all) {
             if (!holds(compare, found.key(), found.version())) {
                 return false;

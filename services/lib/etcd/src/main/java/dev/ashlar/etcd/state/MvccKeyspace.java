@@ -31,9 +31,9 @@ import dev.ashlar.etcd.proto.Revocation;
  */
 public final class MvccKeyspace extends WritableKeyspace {
     /** Limits for the keys of a lease that one log entry deletes, since all shards wait meanwhile. */
-    private static final int REVOKED_KEYS_MAX = 10_000;
+    static final int REVOKED_KEYS_MAX = 10_000;
 
-    private static final long REVOKED_BYTES_MAX = 4 << 20;
+    static final long REVOKED_BYTES_MAX = 4 << 20;
 
     /**
      * Keys that each entry deletes of a larger lease. Such entries follow each other at once, and a busy store that needs an
@@ -42,7 +42,7 @@ public final class MvccKeyspace extends WritableKeyspace {
     private static final int REVOCATION_STEP_KEYS = 2_000;
 
     /** Changes after which a step of cleaning is due. A step looks at four times as many rows. */
-    private static final long CLEANING_DEBT_MAX = 500;
+    static final long CLEANING_DEBT_MAX = 500;
 
     private Sequencer sequencer = Sequencer.NONE;
     private Optional<Retention> retention = Optional.empty();
@@ -141,6 +141,9 @@ public final class MvccKeyspace extends WritableKeyspace {
         });
         List<ByteString> keys =
                 limit.isReached() ? found.subList(0, Math.min(found.size(), REVOCATION_STEP_KEYS)) : found;
+        DeletionSize size = new DeletionSize();
+        keys.forEach(key -> size.add(key, true));
+        command.expect(size.bytes());
         Revision revision = new Revision(this, sequencer);
         for (ByteString key : keys) {
             revision.delete(key);

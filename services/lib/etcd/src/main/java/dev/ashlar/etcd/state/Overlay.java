@@ -4,24 +4,20 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /** Changes in memory over a table that does not have them yet. Not thread-safe. */
 public final class Overlay implements Table.Changing {
-    /** Rows above which the hash table is replaced and not cleared: clearing costs as much as its largest size so far. */
-    private static final int REUSED_ROWS_MAX = 64;
 
     private final Table below;
-    /** Rows by key; empty for a deleted one. */
-    private Map<RowKey, Optional<byte[]>> changes = new LinkedHashMap<>();
-    /** The same rows in the order of their keys, from the first scan on: most commands make none. */
-    private final TreeMap<byte[], Optional<byte[]>> sorted = new TreeMap<>(Arrays::compareUnsigned);
+    private final ChangedRows changes = new ChangedRows();
 
-    private boolean isSorted;
+    /** The numbers of the rows that were changed before the last scan, by key. Most commands make no scan. */
+    private final TreeMap<byte[], Integer> sorted = new TreeMap<>(Arrays::compareUnsigned);
 
     public Overlay(Table below) {
         this.below = below;
@@ -29,49 +25,68 @@ public final class Overlay implements Table.Changing {
 
     @Override
     public void put(byte[] key, byte[] value) {
-        change(key, Optional.of(value));
+        changes.set(key, value);
     }
 
     @Override
     public void delete(byte[] key) {
-        change(key, Optional.empty());
+        changes.set(key, null);
     }
 
-    private void change(byte[] key, Optional<byte[]> value) {
-        changes.put(RowKey.of(key), value);
-        if (isSorted) {
-            sorted.put(key, value);
+    @Override
+    public void expect(long bytes) {
+        if (below instanceof Table.Changing changing) {
+            changing.expect(changes.bytes() + bytes);
+        }
+    }
+
+    /** Number of changed rows. */
+    public int count() {
+        return changes.count();
+    }
+
+    /** Size of the keys and values of the changed rows. */
+    public long bytes() {
+        return changes.bytes();
+    }
+
+    /** Visits each changed row once, with its key and its value, which is null for a deleted row. */
+    public void forEach(BiConsumer<byte[], byte[]> visitor) {
+        for (int row = 0; row < changes.count(); row++) {
+            visitor.accept(changes.key(row), changes.value(row));
         }
     }
 
     /** Forgets the changes. */
     public void clear() {
-        if (changes.size() > REUSED_ROWS_MAX) {
-            changes = new LinkedHashMap<>();
-        } else {
-            changes.clear();
-        }
+        changes.clear();
         sorted.clear();
-        isSorted = false;
     }
 
-    /** Hands the changes over, and forgets them. */
+    /** Hands the changes over without copying them, and forgets them. */
     void moveTo(Table.Changing other) {
-        changes.forEach((key, value) ->
-                value.ifPresentOrElse(row -> other.put(key.bytes(), row), () -> other.delete(key.bytes())));
+        forEach((key, value) -> {
+            if (value == null) {
+                other.delete(key);
+            } else {
+                other.put(key, value);
+            }
+        });
         clear();
     }
 
     @Override
     public Optional<byte[]> get(byte[] key) throws IOException {
-        Optional<byte[]> changed = changes.isEmpty() ? null : changes.get(RowKey.of(key));
-        return changed != null ? changed : below.get(key);
+        int row = changes.find(key);
+        return row < 0 ? below.get(key) : Optional.ofNullable(changes.value(row));
     }
 
     @Override
     public Optional<Head> head(byte[] key, int bytesMax) throws IOException {
-        Optional<byte[]> changed = changes.get(RowKey.of(key));
-        return changed != null ? changed.map(row -> new Head(row, row.length)) : below.head(key, bytesMax);
+        int row = changes.find(key);
+        return row < 0
+                ? below.head(key, bytesMax)
+                : Optional.ofNullable(changes.value(row)).map(value -> new Head(value, value.length));
     }
 
     @Override
@@ -95,21 +110,20 @@ public final class Overlay implements Table.Changing {
     }
 
     private void sort() {
-        if (!isSorted) {
-            changes.forEach((key, value) -> sorted.put(key.bytes(), value));
-            isSorted = true;
+        for (int row = sorted.size(); row < changes.count(); row++) {
+            sorted.put(changes.key(row), row);
         }
     }
 
     /** Visits the changed rows among those of the table below. */
-    private static final class Merge implements Visitor {
-        private final Iterator<Map.Entry<byte[], Optional<byte[]>>> changed;
+    private final class Merge implements Visitor {
+        private final Iterator<Map.Entry<byte[], Integer>> changed;
         private final Comparator<? super byte[]> order;
         private final Visitor visitor;
-        private Map.Entry<byte[], Optional<byte[]>> next;
+        private Map.Entry<byte[], Integer> next;
         private boolean goesOn = true;
 
-        Merge(NavigableMap<byte[], Optional<byte[]>> changed, Visitor visitor) {
+        Merge(NavigableMap<byte[], Integer> changed, Visitor visitor) {
             this.changed = changed.entrySet().iterator();
             this.order = changed.comparator();
             this.visitor = visitor;
@@ -121,8 +135,8 @@ public final class Overlay implements Table.Changing {
         }
 
         private void visitNext() throws IOException {
-            Optional<byte[]> value = next.getValue();
-            goesOn = value.isEmpty() || visitor.visit(next.getKey(), value.get());
+            byte[] value = changes.value(next.getValue());
+            goesOn = value == null || visitor.visit(next.getKey(), value);
             step();
         }
 

@@ -62,6 +62,10 @@ public final class ReadBudget {
                 Math.clamp(Runtime.getRuntime().maxMemory() / READ_SHARE, READ_BYTES_MIN, READ_BYTES_MAX));
     }
 
+    long bytesMax() {
+        return bytesMax;
+    }
+
     /** Ends reads early when a condition holds. Not for commands, which must do the same on every replica. */
     void stopWhen(BooleanSupplier condition) {
         isAbandoned = condition;

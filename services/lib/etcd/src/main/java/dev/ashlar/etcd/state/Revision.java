@@ -86,8 +86,9 @@ public final class Revision implements EtcdTxn.Writes {
 
     /** Passes the changes to the sequencer, and returns the counters with their sizes. The revision is left as it was. */
     KeyspaceCounters.Builder commit(KeyspaceCounters counters) throws IOException {
-        for (Sequencer.Change change : numbered) {
-            sequencer.changed(change);
+        for (int i = 0; i < numbered.size(); i++) {
+            // The history copies the key, so the change is released at once.
+            sequencer.changed(numbered.set(i, null));
         }
         return counters.toBuilder()
                 .setBytes(counters.getBytes() + storedBytes)
@@ -130,7 +131,12 @@ public final class Revision implements EtcdTxn.Writes {
     public DeleteRangeResponse deleteRange(DeleteRangeRequest request) throws IOException {
         List<Versions.Found> found = versions.newestIn(new KeyRange(request.getKey(), request.getRangeEnd()));
         DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder().setDeleted(found.size());
-        for (Versions.Found one : found) {
+        DeletionSize size = new DeletionSize();
+        found.forEach(one -> size.add(one.key(), one.version().getLease() != 0));
+        table.expect(size.bytes());
+        for (int i = 0; i < found.size(); i++) {
+            // The list releases each key as its rows are made.
+            Versions.Found one = found.set(i, null);
             if (request.getPrevKv()) {
                 response.addPrevKvs(versions.value(one.key(), one.version()));
             }
@@ -279,8 +285,13 @@ public final class Revision implements EtcdTxn.Writes {
 
         int bytes = Math.max(row.length, before.map(KeyVersion::getBytes).orElse(0));
         changedBytes += bytes;
-        debt += 1 + bytes / DEBT_BYTES;
+        debt += debtOf(bytes);
         return version;
+    }
+
+    /** What a change adds to the debt of cleaning, by the size of the larger of its two versions. */
+    static int debtOf(int bytes) {
+        return 1 + bytes / DEBT_BYTES;
     }
 
     /** Makes a version an older one. */

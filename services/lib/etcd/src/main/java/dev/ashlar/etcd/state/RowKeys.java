@@ -1,6 +1,5 @@
 package dev.ashlar.etcd.state;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalInt;
@@ -148,24 +147,33 @@ public final class RowKeys {
     }
 
     private static byte[] escaped(ByteString key) {
-        ByteArrayOutputStream escaped = new ByteArrayOutputStream(key.size() + 4);
-        for (int i = 0; i < key.size(); i++) {
-            escaped.write(key.byteAt(i));
-            if (key.byteAt(i) == 0) {
-                escaped.write(ZERO_OF_KEY);
+        int zeros = zeros(key);
+        if (zeros == 0) {
+            return key.toByteArray();
+        }
+        byte[] escaped = new byte[key.size() + zeros];
+        int at = 0;
+        for (byte next : key.toByteArray()) {
+            escaped[at++] = next;
+            if (next == 0) {
+                escaped[at++] = (byte) ZERO_OF_KEY;
             }
         }
-        return escaped.toByteArray();
+        return escaped;
+    }
+
+    /** Number of the zero bytes of a key, each of which takes two bytes in a row of {@link #OLDER}. */
+    static int zeros(ByteString key) {
+        int zeros = 0;
+        for (byte next : key.toByteArray()) {
+            zeros += next == 0 ? 1 : 0;
+        }
+        return zeros;
     }
 
     /** Whether a row of the shard is one of {@link #NEWEST}. */
     public static boolean isNewest(byte[] row) {
         return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == NEWEST;
-    }
-
-    /** Whether a row of the shard is the {@link #counters} of a keyspace. */
-    public static boolean isCounters(byte[] row) {
-        return row.length == PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == COUNTERS;
     }
 
     /** The keyspace of a row of {@link #NEWEST}; empty for any other row of the shard. */
@@ -191,12 +199,12 @@ public final class RowKeys {
 
     /** The key in a row of {@link #OLDER}. */
     public static ByteString keyOfOlder(byte[] row) {
-        ByteString.Output key = ByteString.newOutput(row.length);
-        for (int i = PREFIX_BYTES; i < row.length - PLACE_BYTES - 2; i++) {
-            key.write(row[i]);
-            i += row[i] == 0 ? 1 : 0;
+        byte[] key = new byte[row.length - PREFIX_BYTES - PLACE_BYTES - 2];
+        int length = 0;
+        for (int i = 0; i < key.length; i += row[PREFIX_BYTES + i] == 0 ? 2 : 1) {
+            key[length++] = row[PREFIX_BYTES + i];
         }
-        return key.toByteString();
+        return ByteString.copyFrom(key, 0, length);
     }
 
     /** The lease in a row of {@link #EXPIRY} or {@link #LEASE}: its last number. */

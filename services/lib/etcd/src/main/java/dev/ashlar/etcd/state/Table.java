@@ -37,5 +37,8 @@ public interface Table {
         void put(byte[] key, byte[] value);
 
         void delete(byte[] key);
+
+        /** Announces changes of about this size, before their memory is allocated. */
+        default void expect(long bytes) {}
     }
 }

@@ -140,6 +140,24 @@ public final class Versions {
         return found;
     }
 
+    /**
+     * The keys of a range, for a caller that reads their values in order. The list ends with the key at which the budget
+     * must refuse that. The other keys are still counted, since their number decides whether a command is refused.
+     */
+    List<Found> readableIn(KeyRange range) throws IOException {
+        List<Found> found = new ArrayList<>();
+        long[] keyBytes = {0};
+        newestIn(range, one -> {
+            budget.retain(one.key().size() + FOUND_BYTES);
+            if (keyBytes[0] <= budget.bytesMax()) {
+                keyBytes[0] += one.key().size();
+                found.add(new Found(one.key(), withoutValue(one.version())));
+            }
+            return true;
+        });
+        return found;
+    }
+
     /** Visits the keys that existed in a range at a revision. Memory and effort are those of the visited keys. */
     void at(long revision, KeyRange range, Visitor visitor) throws IOException {
         Optional<KeyRange> rest = Optional.of(range).filter(keys -> !keys.isEmpty());

@@ -290,7 +290,7 @@ public abstract class RocksStateMachine implements StateMachine {
         beforeWrite();
         batch.put(StateFormat.APPLIED, Numbers.toBytes(index));
         try {
-            database.write(batch.toBytes(), index);
+            database.write(batch, index);
         } catch (RocksDBException e) {
             outcomes.reportUnknown();
             throw database.fault("write", e);

@@ -410,9 +410,9 @@ public final class StateDatabase {
      * @throws RocksDBException when nothing was written; pass it to {@link #fault}
      * @throws IOException when the database is closed
      */
-    void write(byte[] batch, long index) throws IOException, RocksDBException {
+    void write(TurnBatch batch, long index) throws IOException, RocksDBException {
         long stamp = guard.enter();
-        try (WriteBatch nativeBatch = new WriteBatch(batch)) {
+        try (WriteBatch nativeBatch = batch.toNative()) {
             opened().write(writeOptions, nativeBatch);
         } finally {
             guard.exit(stamp);

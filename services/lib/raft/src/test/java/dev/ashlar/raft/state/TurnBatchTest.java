@@ -19,9 +19,10 @@ class TurnBatchTest {
     void theBytesAreThoseThatRocksDbWouldWrite() throws RocksDBException {
         Random random = new Random(1);
         TurnBatch ours = new TurnBatch();
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < 40; round++) {
             try (WriteBatch theirs = new WriteBatch()) {
-                for (int i = 0; i < 300; i++) {
+                // Large batches go row by row, and small ones in serialized form.
+                for (int i = 0; i < (round < 3 ? 300 : 6); i++) {
                     byte[] key = bytes(random, 1 + random.nextInt(300));
                     if (random.nextInt(4) == 0) {
                         ours.delete(key);
@@ -32,7 +33,9 @@ class TurnBatchTest {
                         theirs.put(key, value);
                     }
                 }
-                assertThat(ours.toBytes()).isEqualTo(theirs.data());
+                try (WriteBatch copied = ours.toNative()) {
+                    assertThat(copied.data()).isEqualTo(theirs.data());
+                }
             }
             ours.clear();
             assertThat(ours.isEmpty()).isTrue();
