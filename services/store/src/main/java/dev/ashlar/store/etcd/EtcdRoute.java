@@ -80,13 +80,15 @@ class EtcdRoute {
 
     private final Bodies bodies;
     private final LocalExecutor work;
+    private final LocalAdministration administration;
     private final ChangeFeed feed;
     private final Leaders leaders;
 
     @Inject
-    EtcdRoute(Bodies bodies, LocalExecutor work, ChangeFeed feed, Leaders leaders) {
+    EtcdRoute(Bodies bodies, LocalExecutor work, LocalAdministration administration, ChangeFeed feed, Leaders leaders) {
         this.bodies = bodies;
         this.work = work;
+        this.administration = administration;
         this.feed = feed;
         this.leaders = leaders;
     }
@@ -202,12 +204,12 @@ class EtcdRoute {
         Replica replica = leading.get();
         try {
             return switch (name) {
-                case POSITION -> work.position(replica, number);
-                case REPORT -> work.report(replica);
+                case POSITION -> administration.position(replica, number);
+                case REPORT -> administration.report(replica);
                 case CALLS -> calls(body, asker);
                 case PART -> work.part(replica, number, RangeRequest.parseFrom(body), asker);
-                case COPIED -> work.copied(replica, number, CopyStep.parseFrom(body), asker);
-                case APPLY -> work.apply(replica, KeyspaceCommand.parseFrom(body));
+                case COPIED -> administration.copied(replica, number, CopyStep.parseFrom(body), asker);
+                case APPLY -> administration.apply(replica, KeyspaceCommand.parseFrom(body));
                 default ->
                     method.isEmpty()
                             ? Future.failedFuture(EtcdError.NOT_SERVED.exception())

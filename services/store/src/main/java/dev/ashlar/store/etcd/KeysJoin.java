@@ -19,11 +19,17 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.legacy.KeyDifferences;
+import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
 
 /**
  * Step that makes the keys of {@code /v1/kv} and the keyspace {@code default} one key space, in a cluster at data format 3.
@@ -43,16 +49,23 @@ class KeysJoin {
     private static final int KEYS_PER_LINE = 100_000;
 
     private final Vertx vertx;
-    private final LocalExecutor work;
+    private final ClusterMap map;
+    private final Replicas replicas;
+    private final LocalAdministration administration;
     private final Path dataDir;
     private final long freeBytesMin;
     /** The reason of the last warning, which is not repeated. */
     private String toldReason = "";
 
+    private volatile boolean isDefaultNeeded;
+
     @Inject
-    KeysJoin(Vertx vertx, LocalExecutor work, StoreConfig config) {
+    KeysJoin(Vertx vertx, ClusterMap map, Replicas replicas, LocalAdministration administration, StoreConfig config) {
         this.vertx = vertx;
-        this.work = work;
+        this.map = map;
+        this.replicas = replicas;
+        this.administration = administration;
+        this.isDefaultNeeded = config.etcdPort() != 0;
         this.dataDir = Path.of(config.dataDir());
         this.freeBytesMin = config.minFreeBytes();
     }
@@ -62,9 +75,40 @@ class KeysJoin {
         look(vertx.createSharedWorkerExecutor("keys-join", 1, 1, TimeUnit.DAYS));
     }
 
+    /** Whether requests for the keyspace {@code default} must wait for the join. */
+    boolean isPending(Replica replica) {
+        return apart(replica).isPresent();
+    }
+
+    /** Records that a request waits for the join. */
+    void request() {
+        isDefaultNeeded = true;
+    }
+
+    /**
+     * Whether this store, as leader at data format 3, has to do the join. Each write costs more after that, so it waits
+     * until the keyspace is needed: this store serves it, another one has sent a request, or a backup has filled it.
+     */
+    private boolean isDue(Replica replica) {
+        return apart(replica)
+                .filter(keyspace -> replicas.format() < KeyTableStatus.FORMAT
+                        && !replica.kv().keyTable().exists())
+                .filter(keyspace -> isDefaultNeeded || keyspace.revision() > Keyspace.FIRST_REVISION)
+                .isPresent();
+    }
+
+    /** The keyspace {@code default}, while it should have the keys of {@code /v1/kv} and does not. */
+    private Optional<Seen> apart(Replica replica) {
+        return map.shards() == 1 && replicas.format() >= KeyspaceSubmission.FORMAT
+                ? replica.kv().keyspaces().get(Keyspaces.DEFAULT).filter(Seen::canBeJoined)
+                : Optional.empty();
+    }
+
     private void look(WorkerExecutor thread) {
         vertx.setTimer(LOOK_EVERY_MS, timer -> {
-            Optional<Replica> due = work.leading().filter(work::isJoinDue);
+            Optional<Replica> due = Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
+                    .filter(Replica::leads)
+                    .filter(this::isDue);
             due.ifPresentOrElse(
                     replica -> thread.executeBlocking(() -> join(replica))
                             .onFailure(this::warn)
@@ -118,7 +162,8 @@ class KeysJoin {
                 .setKeyspace(Keyspaces.DEFAULT)
                 .setJoining(part)
                 .build();
-        work.apply(replica, command)
+        administration
+                .apply(replica, command)
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(2 * Limits.WRITE_TIMEOUT_MS, TimeUnit.MILLISECONDS);

@@ -40,13 +40,20 @@ class LeaderCalls {
 
     private final LeaderClient client;
     private final LocalExecutor work;
+    private final LocalAdministration administration;
     private final ThisStore store;
     private final EtcdProtocol protocol;
 
     @Inject
-    LeaderCalls(LeaderClient client, LocalExecutor work, ThisStore store, StoreConfig config) {
+    LeaderCalls(
+            LeaderClient client,
+            LocalExecutor work,
+            LocalAdministration administration,
+            ThisStore store,
+            StoreConfig config) {
         this.client = client;
         this.work = work;
+        this.administration = administration;
         this.store = store;
         this.protocol = new EtcdProtocol(config.name());
     }
@@ -67,12 +74,16 @@ class LeaderCalls {
 
     /** Has the log apply a command of an administrator of the cluster. */
     Future<byte[]> apply(KeyspaceCommand command) {
-        return sendOwn(EtcdRoute.APPLY, NONE, command, leading -> work.apply(leading, command));
+        return sendOwn(EtcdRoute.APPLY, NONE, command, leading -> administration.apply(leading, command));
     }
 
     /** The encoded response to a step that reads the copy of an etcd. */
     Future<byte[]> copied(int keyspace, CopyStep read) {
-        return sendOwn(EtcdRoute.COPIED, keyspace, read, leading -> work.copied(leading, keyspace, read, thisStore()));
+        return sendOwn(
+                EtcdRoute.COPIED,
+                keyspace,
+                read,
+                leading -> administration.copied(leading, keyspace, read, thisStore()));
     }
 
     /** Compacts a keyspace at its present revision, as a client of etcd's API without a login does. Returns that revision. */
@@ -93,13 +104,13 @@ class LeaderCalls {
 
     /** All keyspaces. */
     Future<KeyspaceReport> report() {
-        return sendOwn(EtcdRoute.REPORT, NONE, STATUS, work::report)
+        return sendOwn(EtcdRoute.REPORT, NONE, STATUS, administration::report)
                 .map(bytes -> read(() -> KeyspaceReport.parseFrom(bytes)));
     }
 
     /** How far the leader is. */
     Future<StatusResponse> position(int keyspace) {
-        return sendOwn(EtcdRoute.POSITION, keyspace, STATUS, leading -> work.position(leading, keyspace))
+        return sendOwn(EtcdRoute.POSITION, keyspace, STATUS, leading -> administration.position(leading, keyspace))
                 .map(bytes -> read(() -> StatusResponse.parseFrom(bytes)));
     }
 

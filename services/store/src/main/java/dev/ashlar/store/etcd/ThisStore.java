@@ -11,12 +11,14 @@ import io.vertx.core.Future;
 
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
+import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.proto.Member;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
+import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.state.Hash64;
 import dev.ashlar.store.config.StoreConfig;
@@ -137,5 +139,13 @@ class ThisStore {
     private static long number(String name) {
         byte[] bytes = name.getBytes(UTF_8);
         return Hash64.of(bytes, 0, bytes.length) | 1;
+    }
+
+    /** Encodes a response with the header of the store that the client has called. */
+    byte[] encode(Applied answer, Asker asker) {
+        ResponseHeader header = header(answer.revision()).toBuilder()
+                .setMemberId(asker.member())
+                .build();
+        return Answers.encode(header, answer.answer());
     }
 }

@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
+import org.jboss.logging.Logger;
+
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
@@ -43,6 +45,14 @@ public final class VisibleKeyspaces {
     private volatile Map<String, KeyspaceEntry> byName = Map.of();
     private volatile Map<Integer, KeyspaceEntry> entries = Map.of();
     private volatile long index;
+    private final ApplyTimes applyTimes = new ApplyTimes(
+            number -> entry(number).map(KeyspaceEntry::getName),
+            System::nanoTime,
+            Logger.getLogger(ApplyTimes.class)::warn);
+
+    public ApplyTimes applyTimes() {
+        return applyTimes;
+    }
 
     /** A keyspace; empty when it does not exist, or was deleted. */
     public Optional<Seen> get(int number) {
@@ -90,6 +100,7 @@ public final class VisibleKeyspaces {
                     .collect(
                             Collectors.toMap(KeyspaceEntry::getName, entry -> entry, (one, same) -> one, TreeMap::new));
             entries = byName.values().stream().collect(Collectors.toMap(KeyspaceEntry::getNumber, entry -> entry));
+            applyTimes.retain(entries.keySet());
         }
         index = appliedIndex;
     }
