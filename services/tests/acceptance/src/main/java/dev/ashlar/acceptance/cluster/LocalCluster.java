@@ -72,8 +72,8 @@ public final class LocalCluster implements AutoCloseable {
 
     private static LocalCluster start(String name, ClusterSize size, Path data, Settings settings) {
         LocalCluster cluster = create(name, size, data, settings);
-        // A test that is interrupted leaves no processes behind.
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(cluster::killAll));
+        // A shared cluster, or that of an interrupted test, ends with the JVM.
+        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(cluster::destroy));
         try {
             cluster.processes.forEach(ServerProcess::start);
             cluster.awaitLeaders();
@@ -82,8 +82,7 @@ public final class LocalCluster implements AutoCloseable {
                     .allMatch(cluster::knowsLeader));
             return cluster;
         } catch (RuntimeException | Error e) {
-            cluster.killAll();
-            cluster.deleteData();
+            cluster.destroy();
             throw e;
         }
     }
@@ -134,6 +133,24 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until every running store reports a leader for every shard, and the coordinators have a leader. */
     public void awaitLeaders() {
         await("a leader for each of " + size.shards() + " shards and of the coordinators", this::hasLeaders);
+    }
+
+    /**
+     * Waits until all running processes report that the preferred replica of every shard leads. Until then the coordinators
+     * may move a leadership, as they do some seconds after the start of a cluster.
+     */
+    public void awaitPreferredLeaders() {
+        await(
+                "the preferred leaders",
+                () -> processes.stream().filter(ServerProcess::isRunning).allMatch(this::seesPreferredLeaders));
+    }
+
+    private boolean seesPreferredLeaders(ServerProcess process) {
+        List<ShardInfo> shards = view(process).map(ClusterView::shards).orElse(List.of());
+        return shards.size() == size.shards()
+                && shards.stream()
+                        .allMatch(shard ->
+                                shard.leaderReplica() != 0 && shard.leaderReplica() == shard.preferredLeader());
     }
 
     /** The store that leads the shard of a key, once a running store names one. */
@@ -277,10 +294,6 @@ public final class LocalCluster implements AutoCloseable {
         return "== " + process.name() + " " + state + ", " + shards + "\n" + process.logTail();
     }
 
-    private void killAll() {
-        processes.forEach(ServerProcess::kill);
-    }
-
     /** The data directory of a process, for tests that damage it. */
     public Path data(ServerProcess process) {
         return data.resolve(process.name());
@@ -288,12 +301,16 @@ public final class LocalCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        killAll();
-        deleteData();
+        destroy();
+        checkLogs();
+    }
+
+    void checkLogs() {
         LogCheck.check(processes.stream().map(ServerProcess::log).toList());
     }
 
-    private void deleteData() {
+    private void destroy() {
+        processes.forEach(ServerProcess::kill);
         try {
             FileTree.delete(data);
         } catch (IOException e) {

@@ -18,7 +18,7 @@ final class ServiceCommand {
 
     /** The command line of a service, with the same heap limit in all kinds. An earlier release has jars alone. */
     static List<String> of(Programs programs, Service service, Settings.Start start) {
-        if (Boolean.getBoolean(NATIVE) && programs.equals(Programs.find())) {
+        if (Boolean.getBoolean(NATIVE) && start != Settings.Start.ALWAYS_JVM && programs.equals(Programs.find())) {
             List<String> command = new ArrayList<>(programs.nativeCommand(service));
             command.add("-XX:+ExitOnOutOfMemoryError");
             return command;
@@ -26,7 +26,7 @@ final class ServiceCommand {
         // Most processes of tests run only for seconds, so the optimizing compiler does not pay.
         List<String> options = List.of("-XX:TieredStopAtLevel=1");
         return switch (start) {
-            case FAST -> programs.jvm(Programs.java(), service, options);
+            case FAST, ALWAYS_JVM -> programs.jvm(Programs.java(), service, options);
             case AS_SHIPPED -> programs.jvmAsShipped(Programs.java(), service, options);
         };
     }

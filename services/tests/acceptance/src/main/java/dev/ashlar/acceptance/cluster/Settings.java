@@ -12,6 +12,14 @@ public interface Settings {
     /** The default settings for every process. */
     Settings DEFAULT = (name, environment) -> {};
 
+    /** Stores serve etcd's API on {@link ServerProcess#etcdPort()}. */
+    Settings ETCD = (name, environment) -> {
+        if (name.startsWith("store-")) {
+            int http = Integer.parseInt(environment.get("QUARKUS_HTTP_PORT"));
+            environment.put("ASHLAR_ETCD_PORT", Integer.toString(ServerProcess.etcdPort(http)));
+        }
+    };
+
     /** The default settings, with processes that start like those in the images. */
     Settings AS_SHIPPED = new Settings() {
         @Override
@@ -50,6 +58,8 @@ public interface Settings {
     enum Start {
         /** With the cache of the build if there is one, else like {@link #AS_SHIPPED}. */
         FAST,
+        /** Like {@link #FAST}, and as JVMs even in tests of native executables. */
+        ALWAYS_JVM,
         /** With the jar and the class loader of the images. */
         AS_SHIPPED
     }

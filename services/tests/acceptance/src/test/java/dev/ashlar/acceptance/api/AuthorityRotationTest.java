@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Replacement of the certificate authority in three steps, as docs/operations/security.md describes it: no process
  * restarts, and no write fails.
  */
+@Tag("faults")
 class AuthorityRotationTest {
     private static final int FURTHER_WRITES = 20;
 

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.Random;
 
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 import dev.ashlar.common.Limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +29,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Invalid input gets a clear refusal or a closed connection, and every store continues to serve (S8). */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BadInputTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
+
     private static final int IDLE_CONNECTIONS = 10_000;
     private static final int SOCKET_TIMEOUT_MS = 20_000;
 
@@ -38,16 +41,9 @@ class BadInputTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("bad-input", ClusterSize.ONE_COORDINATOR);
+        cluster = SHARED.cluster();
         api = new Api(cluster);
         store = cluster.stores().getFirst();
-    }
-
-    @AfterAll
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     @AfterEach

@@ -19,14 +19,14 @@ import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -36,6 +36,12 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DocumentsTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.SIX_SHARDS;
+
+    @RegisterExtension
+    static final SharedCluster ALONE = SharedCluster.ONE_STORE;
+
     private static final Path DOCS = Path.of("../../../docs");
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
     private static final Pattern EXPECTED = Pattern.compile("^# (\\d{3})$", Pattern.MULTILINE);
@@ -70,15 +76,8 @@ class DocumentsTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("documents", ClusterSize.SIX_SHARDS);
+        cluster = SHARED.cluster();
         api = new Api(cluster);
-    }
-
-    @AfterAll
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     /** The commands run in one shell from top to bottom; the expected status stands below each command. */
@@ -223,11 +222,10 @@ class DocumentsTest {
 
     @Test
     void everyRowOnOneStore() {
-        try (LocalCluster alone = LocalCluster.start("documents-alone", new ClusterSize(1, 1, 3))) {
-            Api one = new Api(alone);
-            ApiRows.check("one", ApiRows.STORE, one, alone.stores().getFirst());
-            ApiRows.check("none", ApiRows.COORDINATOR, one, alone.coordinators().getFirst());
-        }
+        LocalCluster alone = ALONE.cluster();
+        Api one = new Api(alone);
+        ApiRows.check("one", ApiRows.STORE, one, alone.stores().getFirst());
+        ApiRows.check("none", ApiRows.COORDINATOR, one, alone.coordinators().getFirst());
     }
 
     private List<ServerProcess> both() {

@@ -3,14 +3,14 @@ package dev.ashlar.acceptance.api;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.function.BiFunction;
 
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,6 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaderStandsStillTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
+
     private static final String KEY = "/v1/kv/still";
 
     /** Number of attempts: on a busy machine an election may take longer than a write waits. */
@@ -30,14 +33,8 @@ class LeaderStandsStillTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("leader-stands-still", new ClusterSize(3, 1, 1));
+        cluster = SHARED.cluster();
         api = new Api(cluster);
-        cluster.stores().forEach(cluster::awaitReady);
-    }
-
-    @AfterAll
-    void stop() {
-        cluster.close();
     }
 
     @Test

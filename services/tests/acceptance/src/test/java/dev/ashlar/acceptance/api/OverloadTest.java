@@ -22,8 +22,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -36,6 +38,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * answers, closes connections and continues to serve (S8).
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("faults")
+@Isolated
 class OverloadTest {
     private static final int CONCURRENCY = 64;
     private static final int CLIENTS = 4 * CONCURRENCY;

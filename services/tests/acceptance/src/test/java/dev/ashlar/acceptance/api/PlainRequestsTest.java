@@ -15,29 +15,32 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Requests that a store answers without its router get the answers of the router. An unknown header sends a request there. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlainRequestsTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private LocalCluster cluster;
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("plain-requests", new ClusterSize(3, 1, 1));
+        cluster = SHARED.cluster();
     }
 
     @AfterAll
     void stop() {
         http.close();
-        cluster.close();
     }
 
     private record Seen(int status, Map<String, List<String>> headers, String body) {}

@@ -15,15 +15,19 @@ import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The configuration of docs/guides.md in a real Prometheus: {@code PROMETHEUS}, or the program on the PATH. */
 class PrometheusGuideTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
+
     private static final String PROGRAM = System.getenv().getOrDefault("PROMETHEUS", "prometheus");
     private static final Pattern CONFIGURATION = Pattern.compile("```yaml\n(scrape_configs:.*?)```", Pattern.DOTALL);
     private static final Pattern LISTENS = Pattern.compile("Listening on\" address=(127\\.0\\.0\\.1:\\d+)");
@@ -35,27 +39,26 @@ class PrometheusGuideTest {
 
     @Test
     void targetsComeFromAKey() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start("prometheus-guide", new ClusterSize(1, 1, 1))) {
-            URI store = URI.create(cluster.stores().getFirst().ports().url());
-            put(store, "first");
-            Matcher configuration = CONFIGURATION.matcher(Files.readString(Path.of("../../../docs/guides.md")));
-            assertThat(configuration.find()).isTrue();
-            Files.writeString(
-                    directory.resolve("prometheus.yml"),
-                    configuration
-                            .group(1)
-                            .replace("localhost:8080", store.getAuthority())
-                            .replace("refresh_interval: 10s", "refresh_interval: 1s"));
-            Process prometheus = start();
-            try {
-                String targets = "http://" + address(prometheus) + "/api/v1/targets";
-                cluster.await("the first target", () -> ask(targets).contains("\"team\":\"first\""));
-                put(store, "second");
-                cluster.await("the changed target", () -> ask(targets).contains("\"team\":\"second\""));
-            } finally {
-                prometheus.destroyForcibly();
-                prometheus.onExit().join();
-            }
+        LocalCluster cluster = SHARED.cluster();
+        URI store = URI.create(cluster.stores().getFirst().ports().url());
+        put(store, "first");
+        Matcher configuration = CONFIGURATION.matcher(Files.readString(Path.of("../../../docs/guides.md")));
+        assertThat(configuration.find()).isTrue();
+        Files.writeString(
+                directory.resolve("prometheus.yml"),
+                configuration
+                        .group(1)
+                        .replace("localhost:8080", store.getAuthority())
+                        .replace("refresh_interval: 10s", "refresh_interval: 1s"));
+        Process prometheus = start();
+        try {
+            String targets = "http://" + address(prometheus) + "/api/v1/targets";
+            cluster.await("the first target", () -> ask(targets).contains("\"team\":\"first\""));
+            put(store, "second");
+            cluster.await("the changed target", () -> ask(targets).contains("\"team\":\"second\""));
+        } finally {
+            prometheus.destroyForcibly();
+            prometheus.onExit().join();
         }
     }
 

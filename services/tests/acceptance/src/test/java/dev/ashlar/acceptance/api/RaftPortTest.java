@@ -13,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import dev.ashlar.acceptance.etcd.Secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** In a cluster with tokens and without TLS, the Raft port lets nobody in who lacks the token of the processes. */
+@Tag("faults")
 class RaftPortTest {
     private static final String REFUSED = "the peer token is missing or wrong";
 

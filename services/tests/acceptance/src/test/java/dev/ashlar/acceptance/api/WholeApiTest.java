@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 import dev.ashlar.acceptance.lock.CounterWorker;
 import dev.ashlar.acceptance.watch.WatchClient;
 
@@ -35,6 +35,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WholeApiTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.SIX_SHARDS;
+
     private static final int UNFENCED_RUNS_MAX = 5;
     private static final Pattern GETS = Pattern.compile("(?m)^ashlar_requests_total\\{.*kind=\"get\".*} (\\S+)$");
 
@@ -43,15 +46,8 @@ class WholeApiTest {
 
     @BeforeAll
     void start() {
-        cluster = LocalCluster.start("whole-api", new ClusterSize(3, 1, 6));
+        cluster = SHARED.cluster();
         api = new Api(cluster);
-    }
-
-    @AfterAll
-    void stop() {
-        if (cluster != null) {
-            cluster.close();
-        }
     }
 
     private Answer post(ServerProcess store, String path, String body, String... headers) {

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * shards; damaged files and clusters with data are refused; and when all stores are lost, a backup is made from one
  * disk.
  */
+@Tag("faults")
 class BackupRestoreRecoverTest {
     private static final ClusterSize SOURCE = new ClusterSize(3, 1, 3);
     private static final ClusterSize TARGET = new ClusterSize(1, 1, 7);

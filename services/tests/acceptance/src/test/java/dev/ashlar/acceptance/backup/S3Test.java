@@ -17,6 +17,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Both executables with the AWS SDK back up to SeaweedFS and restore from it. They get their credentials as pods on EKS
  * do, from a mock on the loopback.
  */
+@Tag("faults")
 class S3Test {
     /** Values of 1 MB: the backup has two parts. */
     private static final int LARGE_KEYS = 9;

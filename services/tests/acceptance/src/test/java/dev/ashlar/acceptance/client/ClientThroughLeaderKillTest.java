@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
@@ -62,6 +63,7 @@ class ClientThroughLeaderKillTest {
     private AshlarClient client;
 
     @Test
+    @Tag("faults")
     void everyCallEndsWellAndAppliesOnce() throws Exception {
         try (LocalCluster cluster = LocalCluster.start("client", SIZE)) {
             String urls =

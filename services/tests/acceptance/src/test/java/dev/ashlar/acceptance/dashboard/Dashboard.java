@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 
-import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -39,6 +38,9 @@ abstract class Dashboard {
     LocalCluster cluster;
     String page;
 
+    /** The cluster behind the page. Called once, if there is a browser. */
+    abstract LocalCluster cluster();
+
     @BeforeAll
     void start() throws IOException {
         browser = Browser.open().orElse(null);
@@ -47,7 +49,7 @@ abstract class Dashboard {
                     + ": no browser (set CHROMIUM, or apt-get install chromium)");
             Assumptions.abort("no browser");
         }
-        cluster = LocalCluster.start(getClass().getSimpleName(), new ClusterSize(1, 1, 2));
+        cluster = cluster();
         page = cluster.coordinators().getFirst().ports().url() + "/";
     }
 
@@ -55,9 +57,6 @@ abstract class Dashboard {
     void stop() throws IOException {
         if (browser != null) {
             browser.close();
-        }
-        if (cluster != null) {
-            cluster.close();
         }
         http.close();
     }

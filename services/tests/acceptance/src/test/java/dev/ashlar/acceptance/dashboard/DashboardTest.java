@@ -8,14 +8,32 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.List;
 
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The dashboard apart from its keys: cluster, locks, events and orders. */
+@Tag("faults")
 class DashboardTest extends Dashboard {
+    /** The tests need a cluster that has seen no backup and no restart. */
+    @Override
+    LocalCluster cluster() {
+        return LocalCluster.start("dashboard", new ClusterSize(1, 1, 2));
+    }
+
+    @AfterAll
+    void stopCluster() {
+        if (cluster != null) {
+            cluster.close();
+        }
+    }
+
     @Test
     void noFileOfThePageIsKeptByABrowser() throws Exception {
         browser.load(page);

@@ -4,11 +4,23 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The page of one key in the dashboard: its value, its history, and every way to change it. */
 class KeyPageTest extends Dashboard {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_STORE;
+
+    @Override
+    LocalCluster cluster() {
+        return SHARED.cluster();
+    }
+
     @Test
     void aKeyIsCreatedFoundByItsLevelsChangedAndDeleted() throws Exception {
         browser.load(page + "#/keys/");

@@ -8,12 +8,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 /** The list of keys in the dashboard: levels, search, deletion of a prefix, import. */
 class KeysPageTest extends Dashboard {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_STORE;
+
+    @Override
+    LocalCluster cluster() {
+        return SHARED.cluster();
+    }
+
     /** A prefix with more keys than one page of the API is shown as one entry, and the keys after it are found. */
     @Test
     void longPrefixIsOneEntry() throws Exception {

@@ -13,6 +13,7 @@ import java.security.GeneralSecurityException;
 import java.util.Map;
 import java.util.Optional;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A certificate of the clients' CA is a login for etcd's API, as the token or the user with its common name. */
+@Tag("faults")
 class ClientCertificatesTest {
     private static final String DONE = "revision";
     private static final String DENIED = "permission denied";

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A cluster that an older version has made serves etcd's API when it is finalized, with the keys that it has. */
+@Tag("faults")
 class EtcdAfterFinalizeTest {
     @TempDir
     private Path directory;

@@ -13,10 +13,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 import dev.ashlar.acceptance.placement.Members;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
@@ -24,45 +27,47 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** etcd's API of three stores, one of which leads. */
 class EtcdApiTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
+
     private static final int COMPACTIONS = 20;
 
     @Test
     void everyStoreServesTheSameKeysThroughChangesOfTheLeader() throws Exception {
-        try (EtcdCluster etcd = EtcdCluster.start("etcd-api").finalized()) {
-            List<ServerProcess> stores = etcd.cluster().stores();
-            assertThat(putOfAForeignPage(stores.getFirst()).statusCode()).isEqualTo(403);
-            assertThat(etcd.get(stores.getFirst(), "page")).isEmpty();
-            long last = 0;
-            for (ServerProcess store : stores) {
-                long revision = etcd.put(store, "key", "by " + store.name());
-                assertThat(revision).isGreaterThan(last);
-                last = revision;
-                for (ServerProcess other : stores) {
-                    assertThat(etcd.get(other, "key")).isEqualTo("by " + store.name());
-                }
+        EtcdCluster etcd = new EtcdCluster(SHARED.cluster());
+        List<ServerProcess> stores = etcd.cluster().stores();
+        assertThat(putOfAForeignPage(stores.getFirst()).statusCode()).isEqualTo(403);
+        assertThat(etcd.get(stores.getFirst(), "page")).isEmpty();
+        long last = 0;
+        for (ServerProcess store : stores) {
+            long revision = etcd.put(store, "key", "by " + store.name());
+            assertThat(revision).isGreaterThan(last);
+            last = revision;
+            for (ServerProcess other : stores) {
+                assertThat(etcd.get(other, "key")).isEqualTo("by " + store.name());
             }
-            JsonNode lease = etcd.call(stores.getFirst(), "lease/grant", "{\"TTL\":3}");
-            etcd.call(
-                    stores.getFirst(),
-                    "kv/put",
-                    "{\"key\":\"" + base64("leased") + "\",\"value\":\"YQ==\",\"lease\":"
-                            + lease.path("ID").asText() + "}");
-
-            ServerProcess leader = etcd.cluster().leaderOf("any");
-            everyWatchKnowsTheCompaction(etcd, leader);
-            leader.kill();
-            ServerProcess other =
-                    stores.stream().filter(store -> store != leader).findFirst().orElseThrow();
-            assertThat(etcd.getOnceLed(other, "key")).isEqualTo("by store-2");
-            assertThat(etcd.put(other, "key", "after the kill")).isGreaterThan(last);
-            BooleanSupplier expired = () -> etcd.get(other, "leased").isEmpty();
-            etcd.cluster().await("the lease to expire at the new leader", expired);
-
-            leader.start();
-            etcd.cluster().awaitReady(leader);
-            assertThat(etcd.getOnceLed(leader, "key")).isEqualTo("after the kill");
-            onlyAWatchThatRequiresALeaderEndsWithoutOne(etcd, other);
         }
+        JsonNode lease = etcd.call(stores.getFirst(), "lease/grant", "{\"TTL\":3}");
+        etcd.call(
+                stores.getFirst(),
+                "kv/put",
+                "{\"key\":\"" + base64("leased") + "\",\"value\":\"YQ==\",\"lease\":"
+                        + lease.path("ID").asText() + "}");
+
+        ServerProcess leader = etcd.cluster().leaderOf("any");
+        everyWatchKnowsTheCompaction(etcd, leader);
+        leader.kill();
+        ServerProcess other =
+                stores.stream().filter(store -> store != leader).findFirst().orElseThrow();
+        assertThat(etcd.getOnceLed(other, "key")).isEqualTo("by store-2");
+        assertThat(etcd.put(other, "key", "after the kill")).isGreaterThan(last);
+        BooleanSupplier expired = () -> etcd.get(other, "leased").isEmpty();
+        etcd.cluster().await("the lease to expire at the new leader", expired);
+
+        leader.start();
+        etcd.cluster().awaitReady(leader);
+        assertThat(etcd.getOnceLed(leader, "key")).isEqualTo("after the kill");
+        onlyAWatchThatRequiresALeaderEndsWithoutOne(etcd, other);
     }
 
     private static void onlyAWatchThatRequiresALeaderEndsWithoutOne(EtcdCluster etcd, ServerProcess store)
@@ -100,6 +105,7 @@ class EtcdApiTest {
     }
 
     @Test
+    @Tag("faults")
     void aKeyspaceIsRebuiltOnALostDisk() {
         try (EtcdCluster etcd = EtcdCluster.start("etcd-lost-disk").finalized()) {
             HostClient team = new HostClient("team");
@@ -135,22 +141,21 @@ class EtcdApiTest {
     /** Regression: a new leader went on from the time of the last write, so each change of the leader renewed every lease. */
     @Test
     void aLeaseRunsOnWhileNobodyWritesAndTheLeaderChanges() {
-        try (EtcdCluster etcd = EtcdCluster.start("etcd-idle-lease").finalized()) {
-            ServerProcess leader = etcd.cluster().leaderOf("any");
-            ServerProcess other = etcd.cluster().stores().stream()
-                    .filter(store -> store != leader)
-                    .findFirst()
-                    .orElseThrow();
-            etcd.call(leader, "lease/grant", "{\"ID\":1,\"TTL\":1000}");
-            LongSupplier left = () -> etcd.call(other, "lease/timetolive", "{\"ID\":1}")
-                    .path("TTL")
-                    .asLong(1_000);
-            etcd.cluster().await("six seconds of the lease to pass", () -> left.getAsLong() < 994);
+        EtcdCluster etcd = new EtcdCluster(SHARED.cluster());
+        ServerProcess leader = etcd.cluster().leaderOf("any");
+        ServerProcess other = etcd.cluster().stores().stream()
+                .filter(store -> store != leader)
+                .findFirst()
+                .orElseThrow();
+        HostClient client = new HostClient(SHARED.keyspace());
+        client.call(leader, "lease/grant", "{\"ID\":1,\"TTL\":1000}");
+        LongSupplier left = () ->
+                client.call(other, "lease/timetolive", "{\"ID\":1}").path("TTL").asLong(1_000);
+        etcd.cluster().await("six seconds of the lease to pass", () -> left.getAsLong() < 994);
 
-            etcd.lead(other);
+        etcd.lead(other);
 
-            assertThat(left.getAsLong()).isLessThan(997);
-        }
+        assertThat(left.getAsLong()).isLessThan(997);
     }
 
     /**

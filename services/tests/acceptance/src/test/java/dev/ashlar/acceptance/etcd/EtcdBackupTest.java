@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Backups have the keys of etcd's API, too. */
+@Tag("faults")
 class EtcdBackupTest {
     private static final HostClient TEAM = new HostClient("team");
 

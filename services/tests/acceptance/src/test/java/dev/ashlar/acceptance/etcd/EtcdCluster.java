@@ -29,9 +29,8 @@ import dev.ashlar.acceptance.workload.Stores;
 final class EtcdCluster implements AutoCloseable {
     /** Stores serve etcd's API on the port that is kept free for it. */
     static final Settings SETTINGS = (name, environment) -> {
+        Settings.ETCD.apply(name, environment);
         if (name.startsWith("store-")) {
-            int http = Integer.parseInt(environment.get("QUARKUS_HTTP_PORT"));
-            environment.put("ASHLAR_ETCD_PORT", Integer.toString(ServerProcess.etcdPort(http)));
             // Tests of Kubernetes wait for the news that nothing has happened.
             environment.put("ASHLAR_ETCD_PROGRESS_MS", "1000");
         }
@@ -53,7 +52,8 @@ final class EtcdCluster implements AutoCloseable {
     private final Map<String, Cable> cables = new HashMap<>();
     private Optional<ServerProcess> upgraded = Optional.empty();
 
-    private EtcdCluster(LocalCluster cluster) {
+    /** A client of a running cluster. Closing it ends the cluster. */
+    EtcdCluster(LocalCluster cluster) {
         this(cluster, "");
     }
 
@@ -98,10 +98,18 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     /** Has the coordinators behave like a version whose newest data format is the one before keyspaces. JVMs alone. */
-    private static final Settings OLDER = (name, environment) -> {
-        SETTINGS.apply(name, environment);
-        if (name.startsWith("coordinator-")) {
-            environment.put(JVM_OPTIONS, "-Ddev.ashlar.pretended-format=" + FORMAT_BEFORE);
+    private static final Settings OLDER = new Settings() {
+        @Override
+        public void apply(String name, Map<String, String> environment) {
+            SETTINGS.apply(name, environment);
+            if (name.startsWith("coordinator-")) {
+                environment.put(JVM_OPTIONS, "-Ddev.ashlar.pretended-format=" + FORMAT_BEFORE);
+            }
+        }
+
+        @Override
+        public Start start() {
+            return Start.ALWAYS_JVM;
         }
     };
 

@@ -9,6 +9,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tokens for one keyspace, made by the command of the manual. */
+@Tag("faults")
 class KeyspaceTokensTest {
     private static final String KEY = "{\"key\":\"" + base64("shop/cart") + "\"}";
     private static final String PUT = KEY.replace("}", ",\"value\":\"" + base64("full") + "\"}");

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
@@ -23,116 +25,119 @@ import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.cluster.SharedCluster;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Several keyspaces in one cluster, chosen by the host name. */
 class KeyspacesTest {
+    @RegisterExtension
+    static final SharedCluster SHARED = SharedCluster.ONE_SHARD;
+
+    @RegisterExtension
+    static final SharedCluster ALONE = SharedCluster.ONE_STORE;
+
     private static final String ALL = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";
     private static final int RESOURCE_EXHAUSTED = 8;
     private static final HostClient TEAM = new HostClient("team-a.ashlar.svc");
 
     @Test
     void eachHostNameHasAnEtcdOfItsOwn() throws Exception {
-        try (EtcdCluster etcd = EtcdCluster.start("keyspaces").finalized()) {
-            List<ServerProcess> stores = etcd.cluster().stores();
-            etcd.put(stores.getFirst(), "key", "of the default keyspace");
-            assertThat(TEAM.call(stores.getFirst(), "kv/range", ALL)
-                            .path("message")
-                            .asText())
-                    .contains("no such keyspace", "ashlar keyspace ls");
+        EtcdCluster etcd = new EtcdCluster(SHARED.cluster());
+        List<ServerProcess> stores = etcd.cluster().stores();
+        etcd.put(stores.getFirst(), "key", "of the default keyspace");
+        assertThat(TEAM.call(stores.getFirst(), "kv/range", ALL).path("message").asText())
+                .contains("no such keyspace", "ashlar keyspace ls");
 
-            assertThat(run(etcd, "create", "team-a", "--quota", "1MiB")).isEqualTo("team-a is ready\n");
-            for (ServerProcess store : stores) {
-                assertThat(TEAM.call(store, "kv/range", ALL)
-                                .path("header")
-                                .path("revision")
-                                .asLong())
-                        .as("%s, at once", store.name())
-                        .isEqualTo(1);
-            }
-            try (Stream<JsonNode> watch = TEAM.stream(
-                    stores.getLast(), "watch", "{\"create_request\":" + ALL.replace("}", ",\"start_revision\":2}}"))) {
-                assertThat(put(stores.getFirst(), "key", "of the team")
-                                .path("header")
-                                .path("revision")
-                                .asLong())
-                        .isEqualTo(2);
-                JsonNode event = watch.skip(1)
-                        .findFirst()
-                        .orElseThrow()
-                        .path("result")
-                        .path("events")
-                        .path(0);
-                assertThat(event.path("kv").path("value").asText()).isEqualTo(base64("of the team"));
-            }
-            assertThat(etcd.get(stores.getLast(), "key")).isEqualTo("of the default keyspace");
-
-            assertThat(put(stores.getFirst(), "large", "x".repeat(600_000)).has("header"))
-                    .isTrue();
-            assertThat(put(stores.getLast(), "large", "x".repeat(600_000))
-                            .path("message")
-                            .asText())
-                    .isEqualTo("etcdserver: mvcc: database space exceeded");
-            assertThat(etcd.put(stores.getFirst(), "large", "x".repeat(600_000)))
-                    .isPositive();
-            assertThat(run(etcd, "ls")).contains("default", "team-a", "1.0 MiB");
-
-            ServerProcess leader = etcd.cluster().leaderOf("any");
-            leader.kill();
-            ServerProcess other =
-                    stores.stream().filter(store -> store != leader).findFirst().orElseThrow();
-            etcd.cluster().await("the key at the new leader", () -> value(
-                            TEAM.call(other, "kv/range", "{\"key\":\"" + base64("key") + "\"}"))
-                    .equals("of the team"));
-            leader.start();
-            etcd.cluster().awaitReady(leader);
-
-            assertThat(run(etcd, "delete", "team-a")).isEqualTo("team-a deleted\n");
-            for (ServerProcess store : stores) {
-                etcd.cluster().await(store.name() + " to refuse the name", () -> TEAM.call(store, "kv/range", ALL)
-                        .path("message")
-                        .asText()
-                        .contains("no such keyspace"));
-            }
-            run(etcd, "create", "team-a");
-            assertThat(TEAM.call(leader, "kv/range", ALL).has("kvs"))
-                    .as("it is empty")
-                    .isFalse();
+        assertThat(run(etcd, "create", "team-a", "--quota", "1MiB")).isEqualTo("team-a is ready\n");
+        for (ServerProcess store : stores) {
+            assertThat(TEAM.call(store, "kv/range", ALL)
+                            .path("header")
+                            .path("revision")
+                            .asLong())
+                    .as("%s, at once", store.name())
+                    .isEqualTo(1);
         }
+        try (Stream<JsonNode> watch = TEAM.stream(
+                stores.getLast(), "watch", "{\"create_request\":" + ALL.replace("}", ",\"start_revision\":2}}"))) {
+            assertThat(put(stores.getFirst(), "key", "of the team")
+                            .path("header")
+                            .path("revision")
+                            .asLong())
+                    .isEqualTo(2);
+            JsonNode event = watch.skip(1)
+                    .findFirst()
+                    .orElseThrow()
+                    .path("result")
+                    .path("events")
+                    .path(0);
+            assertThat(event.path("kv").path("value").asText()).isEqualTo(base64("of the team"));
+        }
+        assertThat(etcd.get(stores.getLast(), "key")).isEqualTo("of the default keyspace");
+
+        assertThat(put(stores.getFirst(), "large", "x".repeat(600_000)).has("header"))
+                .isTrue();
+        assertThat(put(stores.getLast(), "large", "x".repeat(600_000))
+                        .path("message")
+                        .asText())
+                .isEqualTo("etcdserver: mvcc: database space exceeded");
+        assertThat(etcd.put(stores.getFirst(), "large", "x".repeat(600_000))).isPositive();
+        assertThat(run(etcd, "ls")).contains("default", "team-a", "1.0 MiB");
+
+        ServerProcess leader = etcd.cluster().leaderOf("any");
+        leader.kill();
+        ServerProcess other =
+                stores.stream().filter(store -> store != leader).findFirst().orElseThrow();
+        etcd.cluster().await("the key at the new leader", () -> value(
+                        TEAM.call(other, "kv/range", "{\"key\":\"" + base64("key") + "\"}"))
+                .equals("of the team"));
+        leader.start();
+        etcd.cluster().awaitReady(leader);
+
+        assertThat(run(etcd, "delete", "team-a")).isEqualTo("team-a deleted\n");
+        for (ServerProcess store : stores) {
+            etcd.cluster().await(store.name() + " to refuse the name", () -> TEAM.call(store, "kv/range", ALL)
+                    .path("message")
+                    .asText()
+                    .contains("no such keyspace"));
+        }
+        run(etcd, "create", "team-a");
+        assertThat(TEAM.call(leader, "kv/range", ALL).has("kvs"))
+                .as("it is empty")
+                .isFalse();
     }
 
     @Test
     void aKeyspaceBeyondItsRateIsRefusedAndTheOthersGoOn() {
-        try (EtcdCluster etcd = EtcdCluster.start("keyspace-rate", 1).finalized()) {
-            ServerProcess store = etcd.cluster().stores().getFirst();
-            run(etcd, "create", "noisy", "--rate", "1");
-            run(etcd, "create", "team-a");
-            HostClient noisy = new HostClient("noisy.ashlar.svc");
-            etcd.cluster().await("the rate to count", () -> noisy.call(store, "kv/range", ALL)
-                    .path("message")
-                    .asText()
-                    .equals("etcdserver: too many requests"));
+        EtcdCluster etcd = new EtcdCluster(ALONE.cluster());
+        ServerProcess store = etcd.cluster().stores().getFirst();
+        run(etcd, "create", "noisy", "--rate", "1");
+        run(etcd, "create", "team-a");
+        HostClient noisy = new HostClient("noisy.ashlar.svc");
+        etcd.cluster().await("the rate to count", () -> noisy.call(store, "kv/range", ALL)
+                .path("message")
+                .asText()
+                .equals("etcdserver: too many requests"));
 
-            int refused = 0;
-            for (int i = 0; i < 200; i++) {
-                refused += noisy.call(store, "kv/range", ALL).path("code").asInt() == RESOURCE_EXHAUSTED ? 1 : 0;
-                assertThat(put(store, "key", "of the team").has("header")).isTrue();
-                assertThat(etcd.put(store, "key", "of the default keyspace")).isPositive();
-            }
-
-            assertThat(refused).isGreaterThan(100);
-            assertThat(run(etcd, "ls")).containsPattern("noisy .* 1/s ").containsPattern("team-a .* 5000/s ");
-            run(etcd, "create", "noisy", "--quota", "1MiB");
-            assertThat(run(etcd, "ls")).containsPattern("noisy .* 1.0 MiB .* 1/s ");
-            run(etcd, "create", "noisy", "--rate", "0");
-            etcd.cluster().await("the default rate", () -> noisy.call(store, "kv/range", ALL)
-                    .has("header"));
+        int refused = 0;
+        for (int i = 0; i < 200; i++) {
+            refused += noisy.call(store, "kv/range", ALL).path("code").asInt() == RESOURCE_EXHAUSTED ? 1 : 0;
+            assertThat(put(store, "key", "of the team").has("header")).isTrue();
+            assertThat(etcd.put(store, "key", "of the default keyspace")).isPositive();
         }
+
+        assertThat(refused).isGreaterThan(100);
+        assertThat(run(etcd, "ls")).containsPattern("noisy .* 1/s ").containsPattern("team-a .* 5000/s ");
+        run(etcd, "create", "noisy", "--quota", "1MiB");
+        assertThat(run(etcd, "ls")).containsPattern("noisy .* 1.0 MiB .* 1/s ");
+        run(etcd, "create", "noisy", "--rate", "0");
+        etcd.cluster().await("the default rate", () -> noisy.call(store, "kv/range", ALL)
+                .has("header"));
     }
 
     @Test
+    @Tag("faults")
     void operatorsSeeWhichKeyspaceIsFull(@TempDir Path declared) throws Exception {
         Settings settings = (name, environment) -> {
             EtcdCluster.SETTINGS.apply(name, environment);

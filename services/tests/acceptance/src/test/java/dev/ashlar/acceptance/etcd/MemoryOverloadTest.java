@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -38,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * not at all. The stores have the memory of the manifests, and one of them has no replica, so it forwards everything.
  */
 @Tag("campaign")
+@Isolated
 class MemoryOverloadTest {
     private static final long SEED = Long.getLong("ashlar.seed", 1);
     private static final Duration LOAD = Duration.ofSeconds(Long.getLong("ashlar.overload.seconds", 45));

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
@@ -31,6 +32,7 @@ import dev.ashlar.common.cluster.ShardInfo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A changed byte in a table file of one replica (S3) is detected and reported, and no client gets the wrong value. */
+@Tag("faults")
 class DamagedDiskTest {
     private static final int KEYS = 400;
     private final HttpClient http = HttpClient.newBuilder()

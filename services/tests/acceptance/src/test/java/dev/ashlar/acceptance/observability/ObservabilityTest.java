@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import dev.ashlar.acceptance.etcd.Secrets;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What an operator can find out about a cluster with tokens and both APIs. */
+@Tag("faults")
 class ObservabilityTest {
     private static final String TRACE = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 

@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.placement;
 
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
@@ -14,6 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Coordinators lose their disks one after the other, until all founding disks are lost. Each coordinator comes back as
  * a new member by itself, and the state of the group is preserved.
  */
+@Tag("faults")
 class LostCoordinatorDiskTest {
     @Test
     void everyCoordinatorLosesItsDiskOnce() {

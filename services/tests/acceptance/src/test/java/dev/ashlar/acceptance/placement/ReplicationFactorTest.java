@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.placement;
 
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
@@ -11,6 +12,7 @@ import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.common.cluster.ClusterView;
 
 /** The replication factor can be raised while the cluster runs. */
+@Tag("faults")
 class ReplicationFactorTest {
     private static final String SETTING = "ASHLAR_REPLICATION_FACTOR";
 

@@ -11,6 +11,7 @@ import java.util.zip.ZipInputStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 
 /** An unpacked archive of data that a release wrote. The README in {@value #FOLDER} describes the archives. */

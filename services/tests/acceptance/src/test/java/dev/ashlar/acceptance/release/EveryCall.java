@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.etcd.HostClient;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.common.cluster.ClusterView;

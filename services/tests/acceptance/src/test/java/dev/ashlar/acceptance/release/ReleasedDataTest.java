@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,8 +18,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
-import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.etcd.HostClient;
 import dev.ashlar.common.disk.DataDirectory;
@@ -43,13 +44,6 @@ class ReleasedDataTest {
     private static final HostClient ETCD = new HostClient("127.0.0.1");
     private static final String KEY = "{\"key\":\"YQ==\"}";
     private static final Duration START_MAX = Duration.ofMinutes(5);
-
-    private static final Settings WITH_ETCD = (name, environment) -> {
-        if (name.startsWith("store-")) {
-            int http = Integer.parseInt(environment.get("QUARKUS_HTTP_PORT"));
-            environment.put("ASHLAR_ETCD_PORT", Integer.toString(ServerProcess.etcdPort(http)));
-        }
-    };
 
     @TempDir
     Path directory;
@@ -81,6 +75,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @MethodSource("dataDirectories")
+    @Tag("faults")
     void dataDirectoryOpensCompletely(String name) throws Exception {
         Archive archive = Archive.unpack(name, directory);
         JsonNode expected = archive.expected();
@@ -110,11 +105,12 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @MethodSource("backups")
+    @Tag("faults")
     void backupRestoresCompletely(String name) throws IOException {
         Archive archive = Archive.unpack(name, directory);
         JsonNode expected = archive.expected();
 
-        try (LocalCluster cluster = LocalCluster.start("released-" + name, new ClusterSize(1, 1, 1), WITH_ETCD)) {
+        try (LocalCluster cluster = LocalCluster.start("released-" + name, new ClusterSize(1, 1, 1), Settings.ETCD)) {
             Http store = new Http(cluster.stores().getFirst().ports().url(), "");
             int etcdPort = cluster.stores().getFirst().etcdPort();
             eventually("etcd's API", () -> assertThat(

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.etcd.HostClient;
 
 import static java.nio.charset.StandardCharsets.UTF_8;

@@ -7,6 +7,7 @@ import java.util.OptionalInt;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * commands.
  */
 @Tag("campaign")
+@Isolated
 class RollingRestartTest {
     private static final int CLIENTS = Integer.getInteger("ashlar.acceptance.clients", 16);
     private static final ClusterSize SIZE = new ClusterSize(3, 3, Integer.getInteger("ashlar.acceptance.shards", 3));

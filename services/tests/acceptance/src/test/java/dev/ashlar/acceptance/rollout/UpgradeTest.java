@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  *   <li>After {@code finalize} an older version refuses the disk, and with an empty disk the coordinators refuse it.
  * </ol>
  */
+@Tag("faults")
 class UpgradeTest {
     private static final int EXIT_REFUSED = 2;
     private static final int NOW = DataDirectory.FORMAT;

@@ -1,4 +1,4 @@
-package dev.ashlar.acceptance.release;
+package dev.ashlar.acceptance.cluster;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  *
  * @param token bearer token; empty for none
  */
-record Http(String url, String token) {
-    static final ObjectMapper JSON = new ObjectMapper();
+public record Http(String url, String token) {
+    public static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newBuilder()
@@ -33,42 +33,42 @@ record Http(String url, String token) {
             .build();
 
     /** @param request what was asked, for messages */
-    record Response(String request, int status, String body) {
+    public record Response(String request, int status, String body) {
         /** This response, after a check of its status. */
-        Response is(int expected) {
+        public Response is(int expected) {
             assertThat(status).as("%s: %s", request, body).isEqualTo(expected);
             return this;
         }
 
-        JsonNode json() {
+        public JsonNode json() {
             return parse(body);
         }
     }
 
     /** Sends a request. {@code headers} are names and values in turn. */
-    Response send(String method, String path, String body, String... headers) {
+    public Response send(String method, String path, String body, String... headers) {
         HttpResponse<String> response = send(method, path, body, BodyHandlers.ofString(), headers);
         return new Response(method + " " + url + path, response.statusCode(), response.body());
     }
 
     /** The JSON of a GET that succeeds. */
-    JsonNode get(String path) {
+    public JsonNode get(String path) {
         return send("GET", path, "").is(200).json();
     }
 
     /** The JSON of a POST that succeeds. */
-    JsonNode post(String path, String body, String... headers) {
+    public JsonNode post(String path, String body, String... headers) {
         return send("POST", path, body, headers).is(200).json();
     }
 
     /** The lines of an endless response. The caller closes the stream. */
-    Stream<String> lines(String path, String... headers) {
+    public Stream<String> lines(String path, String... headers) {
         HttpResponse<Stream<String>> response = send("GET", path, "", BodyHandlers.ofLines(), headers);
         assertThat(response.statusCode()).as("GET %s%s", url, path).isEqualTo(200);
         return response.body();
     }
 
-    static JsonNode parse(String text) {
+    public static JsonNode parse(String text) {
         try {
             return JSON.readTree(text);
         } catch (IOException e) {
