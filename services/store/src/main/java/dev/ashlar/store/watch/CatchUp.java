@@ -49,6 +49,7 @@ final class CatchUp {
     private final UnsentBytes allUnsent;
     private final Function<long[], String> cursor;
     private final Runnable signal;
+    private final HistoryPages pages = new HistoryPages();
     private List<Subscription> behind = new ArrayList<>();
 
     CatchUp(
@@ -106,6 +107,9 @@ final class CatchUp {
         any |= reached < behind.size();
         still.addAll(0, behind.subList(reached, behind.size()));
         behind = still;
+        if (behind.isEmpty()) {
+            pages.clear();
+        }
         return any;
     }
 
@@ -248,9 +252,21 @@ final class CatchUp {
 
     /** Reads the next part of a shard's history. Returns whether the watch has ended. */
     private boolean read(Subscription subscription, int shard, Part part) {
+        long after = part.position[shard];
+        // The recent rows reach the feed, so they are better than a page that ends before it.
+        Optional<HistoryPages.Page> cached = pages.with(shard, after + 1)
+                .filter(page -> page.last() >= tailer.positions()[shard]
+                        || tailer.recent(shard, after).isEmpty());
+        if (cached.isPresent()) {
+            if (subscription.readingShard == shard) {
+                subscription.reading = null;
+            }
+            open(subscription);
+            encode(subscription.filter, shard, cached.get(), part);
+            return false;
+        }
         try {
-            Optional<HistoryRows> rows = tailer.recent(shard, part.position[shard])
-                    .or(() -> readRows(subscription, shard, part.position[shard]));
+            Optional<HistoryRows> rows = tailer.recent(shard, after).or(() -> readRows(subscription, shard, after));
             return rows.isPresent() && take(subscription, shard, rows.get(), part);
         } catch (CompletionException | IOException notNow) {
             return false;
@@ -287,20 +303,24 @@ final class CatchUp {
             return true;
         }
         open(subscription);
-        part.readBytes +=
-                rows.rows().stream().mapToLong(row -> row.bytes().length).sum();
-        for (HistoryEvent event : events) {
-            // The feed has not delivered the events after this revision yet.
-            if (event.revision() > tailer.positions()[shard]) {
-                break;
-            }
-            part.position[shard] = event.revision();
-            part.advanced = true;
-            if (subscription.filter.wants(shard, event)) {
-                subscription.filter.encoding().event(part.out, shard, event, cursor.apply(part.position));
-            }
+        if (!events.isEmpty()) {
+            long bytes =
+                    rows.rows().stream().mapToLong(row -> row.bytes().length).sum();
+            encode(subscription.filter, shard, pages.add(shard, events, bytes), part);
         }
         return false;
+    }
+
+    private void encode(Filter filter, int shard, HistoryPages.Page page, Part part) {
+        // The feed has not delivered the events after its position yet.
+        long to = Math.min(page.last(), tailer.positions()[shard]);
+        part.readBytes += page.rowBytesAfter(part.position[shard]);
+        for (HistoryEvent event : page.select(filter, part.position[shard], to)) {
+            part.position[shard] = event.revision();
+            filter.encoding().event(part.out, shard, event, cursor.apply(part.position));
+        }
+        part.position[shard] = to;
+        part.advanced = true;
     }
 
     private void open(Subscription subscription) {

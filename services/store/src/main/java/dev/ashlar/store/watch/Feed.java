@@ -77,7 +77,7 @@ public class Feed {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean signalled = new AtomicBoolean();
     private final AtomicInteger watchers = new AtomicInteger();
-    private final Map<Filter, WatchGroup> groups = new HashMap<>();
+    private final WatchGroups groups = new WatchGroups();
     private final Map<String, List<Listener>> keyListeners = new HashMap<>();
     private final Map<String, List<Listener>> lockListeners = new HashMap<>();
     private final List<Listener> unready = new ArrayList<>();
@@ -299,7 +299,7 @@ public class Feed {
 
     private void endSlowWatches(long nowNanos) {
         List<Subscription> all = new ArrayList<>(catchUp.all());
-        groups.values().forEach(group -> all.addAll(group.all()));
+        groups.all().forEach(group -> all.addAll(group.all()));
         for (Subscription slow : eviction.due(all, unsent.max(), nowNanos)) {
             slow.finish(() -> slow.sink.tooSlow(
                     "the client reads its events too slowly, and the store cannot buffer more of them."
@@ -329,7 +329,7 @@ public class Feed {
 
     private void event(int shard, HistoryEvent event) {
         String cursor = null;
-        for (WatchGroup group : groups.values()) {
+        for (WatchGroup group : groups.candidates(event.key())) {
             if (!group.filter().wants(shard, event)) {
                 continue;
             }
@@ -358,17 +358,17 @@ public class Feed {
 
     private void deliver(long[] before) {
         turnBytes = 0;
-        for (WatchGroup group : groups.values()) {
+        for (WatchGroup group : groups.all()) {
             for (Subscription behind : group.deliver(CatchUp.UNSENT_BYTES_MAX, unsent)) {
                 behind.position = before.clone();
                 catchUp.add(behind);
             }
         }
-        groups.values().removeIf(group -> group.size() == 0);
+        groups.removeEmpty();
     }
 
     private void join(Subscription caughtUp) {
-        groups.computeIfAbsent(caughtUp.filter, WatchGroup::new).add(caughtUp);
+        groups.of(caughtUp.filter).add(caughtUp);
     }
 
     private void notifyReady() {
@@ -383,7 +383,7 @@ public class Feed {
 
     /** Handles a jump in the local history of a shard. The events in between are unknown here. */
     private void compacted(int shard) {
-        for (WatchGroup group : groups.values()) {
+        for (WatchGroup group : groups.all()) {
             if (group.filter().concerns(shard)) {
                 group.all().forEach(member -> CatchUp.compacted(member, shard));
                 group.sweep();
@@ -395,7 +395,7 @@ public class Feed {
 
     private void heartbeat() {
         String cursor = cursor(tailer.positions());
-        for (WatchGroup group : groups.values()) {
+        for (WatchGroup group : groups.all()) {
             group.filter().encoding().progress(group.batch(), cursor);
         }
         deliver(tailer.positions());
@@ -404,7 +404,7 @@ public class Feed {
 
     private void endWatchesOf(int shard) {
         String why = "this store receives no changes of shard " + shard + "; watch through another store";
-        groups.values().stream()
+        groups.all().stream()
                 .filter(group -> group.filter().concerns(shard))
                 .flatMap(group -> group.all().stream())
                 .forEach(member -> member.finish(() -> member.sink.end(why)));
@@ -413,7 +413,7 @@ public class Feed {
     }
 
     private void endAll(String why) {
-        groups.values().stream()
+        groups.all().stream()
                 .flatMap(group -> group.all().stream())
                 .forEach(member -> member.finish(() -> member.sink.end(why)));
         groups.clear();
@@ -422,8 +422,8 @@ public class Feed {
 
     /** Removes closed watches. */
     private void sweep() {
-        groups.values().forEach(WatchGroup::sweep);
-        groups.values().removeIf(group -> group.size() == 0);
+        groups.all().forEach(WatchGroup::sweep);
+        groups.removeEmpty();
         catchUp.sweep();
     }
 }

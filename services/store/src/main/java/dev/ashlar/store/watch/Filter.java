@@ -23,7 +23,26 @@ public record Filter(String text, boolean exact, int shard, Encoding encoding) {
     boolean wants(int ofShard, HistoryEvent event) {
         return (shard < 0 || shard == ofShard)
                 && (event.kind() == HistoryEvent.Kind.PUT || event.kind() == HistoryEvent.Kind.DELETE)
-                && (exact ? event.key().equals(text) : event.key().startsWith(text));
+                && matches(event.key());
+    }
+
+    boolean matches(String key) {
+        return exact ? key.equals(text) : key.startsWith(text);
+    }
+
+    /** The methods that a record generates are slow in a native image, so they are written out. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Filter that
+                && text.equals(that.text)
+                && exact == that.exact
+                && shard == that.shard
+                && encoding.equals(that.encoding);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * text.hashCode() + shard;
     }
 
     boolean concerns(int ofShard) {

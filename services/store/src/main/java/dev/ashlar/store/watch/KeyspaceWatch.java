@@ -25,6 +25,7 @@ import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.KeyRange;
 import dev.ashlar.store.kv.HistoryEvent;
 import dev.ashlar.store.kv.Item;
 import dev.ashlar.store.kv.KeyspaceRef;
@@ -54,6 +55,9 @@ final class KeyspaceWatch {
     /** An event exists as a value, as text with that value in base64, and in the buffer of the connection. */
     private static final int EVENT_COPIES = 4;
 
+    /** A byte that is higher than any in UTF-8. */
+    private static final ByteString ABOVE_UTF8 = ByteString.copyFrom(new byte[] {(byte) 0xff});
+
     private final Backend backend;
     private final Reservation session;
 
@@ -63,7 +67,7 @@ final class KeyspaceWatch {
     private final Runnable check;
     private final String history;
     private final Filter filter;
-    private final ByteString wanted;
+    private final KeyRange wanted;
     private final Sink sink;
     private final Consumer<ApiException> refused;
     private final Context loop;
@@ -98,7 +102,8 @@ final class KeyspaceWatch {
         this.check = check;
         this.history = history;
         this.filter = filter;
-        this.wanted = ByteString.copyFromUtf8(filter.text());
+        ByteString key = ByteString.copyFromUtf8(filter.text());
+        this.wanted = new KeyRange(key, filter.exact() ? ByteString.EMPTY : key.concat(ABOVE_UTF8));
         this.sink = sink;
         this.refused = refused;
         this.loop = loop;
@@ -110,7 +115,7 @@ final class KeyspaceWatch {
             revision = Math.max(1, position[0]);
             change = (int) Math.min(position[1], Integer.MAX_VALUE);
         });
-        if (!session.tryGrow(WATCH_BYTES + 2L * wanted.size())) {
+        if (!session.tryGrow(WATCH_BYTES + 2L * wanted.key().size())) {
             throw MemoryWait.refusal();
         }
         try {
@@ -207,9 +212,9 @@ final class KeyspaceWatch {
     private void send(Page page) {
         Changes changes = page.changes();
         List<Event> events = changes.events();
-        BitSet selected = new BitSet();
-        for (int i = 0; i < events.size(); i++) {
-            selected.set(i, wants(events.get(i).getKv().getKey()));
+        BitSet selected = page.eventsIn(wanted);
+        for (int i = selected.nextSetBit(0); i >= 0; i = selected.nextSetBit(i + 1)) {
+            selected.set(i, hasName(events.get(i).getKv().getKey()));
         }
         if (!selected.isEmpty() && page.batch(selected, false, true).isEmpty()) {
             signal(); // Other watches have used up the memory of this page.
@@ -222,15 +227,13 @@ final class KeyspaceWatch {
             return;
         }
         StringBuilder out = new StringBuilder();
-        for (int i = 0; i < events.size(); i++) {
+        for (int i = selected.nextSetBit(0); i >= 0; i = selected.nextSetBit(i + 1)) {
             long own = events.get(i).getKv().getModRevision();
             boolean endsRevision =
                     i + 1 < events.size() ? events.get(i + 1).getKv().getModRevision() != own : !changes.isPartial();
-            change = endsRevision ? 0 : change + 1;
+            change = endsRevision ? 0 : page.changeOf(i) + 1;
             revision = endsRevision ? own + 1 : own;
-            if (selected.get(i)) {
-                filter.encoding().event(out, Replicas.KEYSPACES, event(events.get(i)), cursor());
-            }
+            filter.encoding().event(out, Replicas.KEYSPACES, event(events.get(i)), cursor());
         }
         revision = changes.to() + 1;
         change = changes.nextChange();
@@ -264,10 +267,8 @@ final class KeyspaceWatch {
         return false;
     }
 
-    private boolean wants(ByteString key) {
-        return (filter.exact() ? key.equals(wanted) : key.startsWith(wanted))
-                && key.size() <= Limits.KEY_BYTES_MAX
-                && key.isValidUtf8();
+    private static boolean hasName(ByteString key) {
+        return key.size() <= Limits.KEY_BYTES_MAX && key.isValidUtf8();
     }
 
     private static HistoryEvent event(Event event) {

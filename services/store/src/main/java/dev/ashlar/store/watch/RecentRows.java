@@ -40,6 +40,9 @@ final class RecentRows {
      * Returns the rows from the one with the event of a revision to the newest; none when that row is no longer cached.
      */
     List<HistoryRows.Row> from(long revision) {
+        if (rows.isEmpty() || rows.getFirst().first() > revision) {
+            return List.of();
+        }
         List<HistoryRows.Row> found = new ArrayList<>();
         for (Iterator<HistoryRows.Row> newest = rows.descendingIterator(); newest.hasNext(); ) {
             HistoryRows.Row row = newest.next();

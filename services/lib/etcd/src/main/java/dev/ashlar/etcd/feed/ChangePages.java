@@ -1,17 +1,21 @@
 package dev.ashlar.etcd.feed;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
+import io.netty.channel.EventLoop;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
+import io.vertx.core.impl.ContextInternal;
 
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -35,7 +39,22 @@ public final class ChangePages {
     /** Limit for a page that can be read and encoded within a small reservation. */
     public static final int SMALL_PAGE_BYTES = (int) (Budget.SMALL_BYTES / (1 + Page.COPIES));
 
+    /** The methods that a record generates are slow in a native image, so they are written out. */
     private record Wanted(Context loop, long revision, int change, boolean prevKv) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Wanted that
+                    && loop.equals(that.loop)
+                    && revision == that.revision
+                    && change == that.change
+                    && prevKv == that.prevKv;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * loop.hashCode() + Long.hashCode(revision)) + change;
+        }
+
         ChangeQuery query(boolean isSmall) {
             return new ChangeQuery(revision, change, prevKv, isSmall ? SMALL_PAGE_BYTES : PAGE_BYTES, isSmall);
         }
@@ -45,6 +64,8 @@ public final class ChangePages {
     private final Function<ChangeQuery, Future<Changes>> source;
     /** The reads in flight. Each list belongs to the event loop in its key. */
     private final Map<Wanted, List<Handler<AsyncResult<Page>>>> reading = new ConcurrentHashMap<>();
+
+    private final Map<EventLoop, DeliveryQueue> queues = new ConcurrentHashMap<>();
     /** Whether the last page was so large that the next one will hardly be small. */
     private volatile boolean wasLarge;
 
@@ -58,23 +79,41 @@ public final class ChangePages {
      * Reads a page. Must be called on the event loop of {@code loop}.
      *
      * @param change 0, or {@link Changes#nextChange} of the page before
-     * @param reader must not keep the page, whose memory is given back when all its readers have returned
+     * @param reader may keep the page only by {@link Page#continueLater}: its memory is given back after the last reader
      */
     public void read(Context loop, long revision, int change, boolean prevKv, Handler<AsyncResult<Page>> reader) {
         Wanted wanted = new Wanted(loop, revision, change, prevKv);
         List<Handler<AsyncResult<Page>>> readers = reading.computeIfAbsent(wanted, first -> new ArrayList<>());
         readers.add(reader);
         if (readers.size() == 1) {
-            read(wanted).onComplete(page -> {
-                try {
-                    reading.remove(wanted).forEach(one -> one.handle(page));
-                } finally {
-                    if (page.succeeded()) {
-                        page.result().release();
-                    }
-                }
-            });
+            DeliveryQueue queue = queueOf(loop);
+            // Readers can join until the delivery begins. So those of the page before stay together across time slices.
+            read(wanted)
+                    .onComplete(page ->
+                            queue.add(() -> deliver(page, reading.remove(wanted).iterator(), queue)));
         }
+    }
+
+    private static void deliver(
+            AsyncResult<Page> page, Iterator<Handler<AsyncResult<Page>>> readers, DeliveryQueue queue) {
+        if (readers.hasNext()) {
+            queue.addFirst(() -> deliver(page, readers, queue));
+            readers.next().handle(page);
+        } else if (page.succeeded()) {
+            page.result().release();
+        }
+    }
+
+    private DeliveryQueue queueOf(Context loop) {
+        ContextInternal context = ((ContextInternal) loop).unwrap();
+        return queues.computeIfAbsent(
+                context.nettyEventLoop(), first -> new DeliveryQueue(task -> afterIo(context, task), System::nanoTime));
+    }
+
+    /** Netty runs up to 64 ordinary tasks in a row, but polls its sockets before a newly scheduled one. */
+    private static void afterIo(ContextInternal context, Runnable task) {
+        var unused = context.nettyEventLoop()
+                .schedule(() -> context.runOnContext(now -> task.run()), 0, TimeUnit.NANOSECONDS);
     }
 
     private Future<Page> read(Wanted wanted) {
@@ -84,10 +123,10 @@ public final class ChangePages {
         Optional<Reservation> room =
                 wasLarge ? load.account().tryReserve(Resource.RESPONSE_BYTES, PAGE_RESERVED_BYTES) : Optional.empty();
         if (room.isPresent()) {
-            return read(wanted.query(false), room.get());
+            return read(wanted, false, room.get());
         }
         return reserve(Budget.SMALL_BYTES)
-                .compose(small -> read(wanted.query(true), small))
+                .compose(small -> read(wanted, true, small))
                 .compose(page -> {
                     if (page.changes().to() >= wanted.revision()) {
                         return Future.succeededFuture(page);
@@ -98,7 +137,7 @@ public final class ChangePages {
     }
 
     private Future<Page> readLarge(Wanted wanted) {
-        return reserve(PAGE_RESERVED_BYTES).compose(large -> read(wanted.query(false), large));
+        return reserve(PAGE_RESERVED_BYTES).compose(large -> read(wanted, false, large));
     }
 
     private Future<Reservation> reserve(long bytes) {
@@ -107,7 +146,8 @@ public final class ChangePages {
                 Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future());
     }
 
-    private Future<Page> read(ChangeQuery query, Reservation memory) {
+    private Future<Page> read(Wanted wanted, boolean isSmall, Reservation memory) {
+        ChangeQuery query = wanted.query(isSmall);
         return Future.succeededFuture(query).compose(source).transform(read -> {
             if (read.failed()) {
                 memory.close();
@@ -115,7 +155,8 @@ public final class ChangePages {
             }
             long bytes = read.result().bytes();
             wasLarge = bytes > SMALL_PAGE_BYTES / 2;
-            return Future.succeededFuture(new Page(read.result(), query.change(), bytes, memory));
+            return Future.succeededFuture(
+                    new Page(read.result(), query.change(), bytes, memory, queueOf(wanted.loop())));
         });
     }
 }

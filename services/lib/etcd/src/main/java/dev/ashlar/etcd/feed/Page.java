@@ -2,11 +2,16 @@ package dev.ashlar.etcd.feed;
 
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import com.google.protobuf.ByteString;
+
 import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.state.Changes;
+import dev.ashlar.etcd.state.KeyRange;
 
 /** Changes that were read, with the reserved memory for them and for their encoded forms. Belongs to one event loop. */
 public final class Page {
@@ -16,15 +21,32 @@ public final class Page {
     /** The names of an event's fields in JSON. */
     private static final int EVENT_JSON_BYTES = 64;
 
-    private record Selection(BitSet events, boolean prevKv) {}
+    /** The methods that a record generates are slow in a native image, so they are written out. */
+    private record Selection(BitSet events, boolean prevKv) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Selection that && prevKv == that.prevKv && events.equals(that.events);
+        }
+
+        @Override
+        public int hashCode() {
+            // The hashes of single bits have few distinct low bits, by which a hash table chooses its buckets.
+            return 31 * (events.hashCode() + events.length()) + Boolean.hashCode(prevKv);
+        }
+    }
 
     private final Changes changes;
     private final int firstChange;
     private final Reservation memory;
     private final Map<Selection, EventBatch> batches = new HashMap<>();
+    private final KeyIndex<ByteString> index;
+    private final DeliveryQueue queue;
     private long usedBytes;
 
-    Page(Changes changes, int firstChange, long bytes, Reservation memory) {
+    Page(Changes changes, int firstChange, long bytes, Reservation memory, DeliveryQueue queue) {
+        List<Event> events = changes.events();
+        this.index = new KeyIndex<>(events.size(), i -> events.get(i).getKv().getKey(), KeyRange::compare);
+        this.queue = queue;
         this.changes = changes;
         this.firstChange = firstChange;
         this.usedBytes = bytes;
@@ -38,6 +60,29 @@ public final class Page {
     /** Where in its first revision the page begins. */
     public int firstChange() {
         return firstChange;
+    }
+
+    /** Indexes of the events whose keys are in a range. The caller may change the result. */
+    public BitSet eventsIn(KeyRange range) {
+        return index.find(range.key(), range::contains);
+    }
+
+    /** Number of an event among the changes of its revision. */
+    public int changeOf(int event) {
+        List<Event> events = changes.events();
+        long revision = events.get(event).getKv().getModRevision();
+        int first = KeyIndex.countWhile(event, i -> events.get(i).getKv().getModRevision() < revision);
+        return event - first + (first == 0 ? firstChange : 0);
+    }
+
+    /** Whether a reader should leave the rest of its work to {@link #continueLater}. */
+    public boolean shouldYield() {
+        return queue.isSliceOver();
+    }
+
+    /** Runs the rest of a reader's work in the next time slice. The page stays valid until that has returned. */
+    public void continueLater(Runnable rest) {
+        queue.addFirst(rest);
     }
 
     /**
@@ -56,7 +101,7 @@ public final class Page {
         EventBatch batch = known != null
                 ? known
                 : new EventBatch(selected.stream()
-                        .mapToObj(index -> EventBatch.as(changes.events().get(index), prevKv))
+                        .mapToObj(i -> EventBatch.as(changes.events().get(i), prevKv))
                         .toList());
         if (!reserve(COPIES
                 * (batch.size() + (long) EVENT_JSON_BYTES * batch.events().size()))) {

@@ -52,7 +52,15 @@ public record KeyRange(ByteString key, ByteString end) {
         return rows.from(kind, isOneKey() ? key.concat(ZERO) : end);
     }
 
-    static int compare(ByteString one, ByteString other) {
-        return ByteString.unsignedLexicographicalComparator().compare(one, other);
+    /** The order of keys. Protobuf's own comparator allocates two iterators for each comparison. */
+    public static int compare(ByteString one, ByteString other) {
+        int common = Math.min(one.size(), other.size());
+        for (int i = 0; i < common; i++) {
+            int order = Byte.compareUnsigned(one.byteAt(i), other.byteAt(i));
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(one.size(), other.size());
     }
 }

@@ -66,6 +66,10 @@ public final class ReadBudget {
         return bytesMax;
     }
 
+    boolean isForCommands() {
+        return rowsMax != Long.MAX_VALUE;
+    }
+
     /** Ends reads early when a condition holds. Not for commands, which must do the same on every replica. */
     void stopWhen(BooleanSupplier condition) {
         isAbandoned = condition;
@@ -85,7 +89,7 @@ public final class ReadBudget {
 
     /** Counts memory that is no part of the response. Only reads have a limit for it. */
     void retain(long more) {
-        if (rowsMax == Long.MAX_VALUE) {
+        if (!isForCommands()) {
             bytes(more);
         }
     }
@@ -126,7 +130,7 @@ public final class ReadBudget {
         if (bytes > bytesMax) {
             throw EtcdError.ANSWER_TOO_LARGE.exception();
         }
-        if (rowsMax != Long.MAX_VALUE && entryBytes > ENTRY_BYTES_MAX) {
+        if (isForCommands() && entryBytes > ENTRY_BYTES_MAX) {
             throw EtcdError.TOO_MANY_REQUESTS.exception();
         }
         if (memory != null) {

@@ -24,6 +24,9 @@ public final class Versions {
 
     private static final int FOUND_BYTES = 160;
 
+    /** Versions of one key after which a read seeks. Two seeks cost about as much as this many steps. */
+    private static final int STEPS_IN_KEY_MAX = 16;
+
     /** Version of a key. */
     public record Found(ByteString key, KeyVersion version) {}
 
@@ -177,16 +180,31 @@ public final class Versions {
         private Optional<ByteString> next = Optional.empty();
 
         private ByteString lastKey = ByteString.EMPTY;
+        private int stepsInKey;
         private long bytes;
         private boolean goesOn = true;
 
         Window(long revision, KeyRange range) throws IOException {
             this.revision = revision;
             this.range = range;
-            table.scan(range.low(rows, RowKeys.OLDER), range.high(rows, RowKeys.OLDER), this::add);
+            byte[] high = range.high(rows, RowKeys.OLDER);
+            table.scan(range.low(rows, RowKeys.OLDER), high, this::add);
+            while (shouldSeek()) {
+                stepsInKey = 0;
+                table.scanBackward(rows.older(lastKey, 0, 0), rows.older(lastKey, revision + 1, 0), (row, value) -> {
+                    keep(lastKey, value);
+                    return false;
+                });
+                table.scan(rows.older(lastKey, Long.MAX_VALUE, 0), high, this::add);
+            }
             // A compacted version may outlive the deletion that followed it, for the history of /v1/kv.
             older.removeIf(found -> found.version().getDeleted()
                     || (found.version().getReplacedAt() != 0 && found.version().getReplacedAt() <= revision));
+        }
+
+        /** A command never seeks: the number of rows that it visits decides its result, which is part of the data format. */
+        private boolean shouldSeek() {
+            return stepsInKey == STEPS_IN_KEY_MAX && !budget.isForCommands();
         }
 
         private boolean add(byte[] row, byte[] value) throws IOException {
@@ -197,8 +215,15 @@ public final class Versions {
                     return false;
                 }
                 lastKey = key;
+                stepsInKey = 0;
                 bytes += key.size() + FOUND_BYTES;
             }
+            keep(key, value);
+            stepsInKey++;
+            return !shouldSeek();
+        }
+
+        private void keep(ByteString key, byte[] value) throws IOException {
             budget.row();
             KeyVersion version = version(value);
             if (version.getModRevision() <= revision) {
@@ -207,7 +232,6 @@ public final class Versions {
                 }
                 older.add(new Found(key, version));
             }
-            return true;
         }
 
         /** Returns whether the visitor wants more keys. */

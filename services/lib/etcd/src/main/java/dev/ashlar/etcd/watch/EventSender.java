@@ -46,20 +46,18 @@ final class EventSender {
         List<Event> events = page.changes().events();
         long to = page.changes().to();
         long past = Math.max(watcher.begun(), late);
-        int next = 0;
+        BitSet unsent = watcher.unsentIn(page, to);
+        int next = unsent.nextSetBit(0);
         while (true) {
-            while (next < events.size() && !watcher.wants(events.get(next))) {
-                next++;
-            }
-            if (next == events.size() || watcher.isClosed()) {
+            if (next < 0 || watcher.isClosed()) {
                 watcher.passed(to);
                 return true;
             }
             long first = revisionOf(events.get(next));
             long last = Math.min(to, Math.max(first, past));
             BitSet selected = new BitSet();
-            for (; next < events.size() && revisionOf(events.get(next)) <= last; next++) {
-                selected.set(next, watcher.wants(events.get(next)));
+            for (; next >= 0 && revisionOf(events.get(next)) <= last; next = unsent.nextSetBit(next + 1)) {
+                selected.set(next);
             }
             Optional<EventBatch> batch = batch(page, selected, watcher);
             if (batch.isEmpty()) {

@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.feed.EventBatch;
 import dev.ashlar.etcd.feed.Page;
-import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.state.Changes;
 import dev.ashlar.etcd.state.EtcdError;
 
@@ -58,6 +57,9 @@ final class LargeRevision {
     private boolean isMeasuring = true;
     private int nextToMeasure;
 
+    /** Number of watches whose events in the present page are measured. */
+    private int measuredInPage;
+
     /**
      * @param first the first page of the revision
      * @param watchers the watches that need the revision next
@@ -82,7 +84,7 @@ final class LargeRevision {
         return prevKv;
     }
 
-    /** Where the page begins that {@link #take} needs next. */
+    /** Where the page begins that {@link #step} needs next. */
     int nextChange() {
         return isMeasuring ? nextToMeasure : unsent.element().change;
     }
@@ -96,19 +98,27 @@ final class LargeRevision {
         return !unsent.isEmpty() && unsent.element().sentBytes > 0;
     }
 
-    /** Takes the page at {@link #nextChange}. Throws when a response that has begun cannot be finished. */
-    void take(Page page) {
+    /**
+     * Takes the page at {@link #nextChange} for one watch. Throws when a response that has begun cannot be finished.
+     *
+     * @return whether another step needs the same page
+     */
+    boolean step(Page page) {
         Changes changes = page.changes();
         if (changes.compacted() >= revision && changes.compacted() != compacted) {
             // The compaction has taken the previous values, or the revision itself.
             giveUp();
-        } else if (isMeasuring) {
-            measure(page);
-        } else {
-            while (!unsent.isEmpty() && nextChange() == page.firstChange() && send(unsent.element(), page)) {
-                // The next watch may need the same page.
-            }
+            return false;
         }
+        if (!isMeasuring) {
+            return !unsent.isEmpty() && nextChange() == page.firstChange() && send(unsent.element(), page);
+        }
+        if (measuredInPage < watchers.size()) {
+            measure(watchers.get(measuredInPage++), page);
+            return true;
+        }
+        endMeasuring(page);
+        return false;
     }
 
     private void giveUp() {
@@ -119,15 +129,16 @@ final class LargeRevision {
         unsent.clear();
     }
 
-    private void measure(Page page) {
-        for (Watcher watcher : watchers) {
-            for (Event event : page.changes().events()) {
-                if (isFor(watcher, event)) {
-                    measured.computeIfAbsent(watcher, first -> new Share(watcher, page.firstChange())).totalBytes +=
-                            EventBatch.size(EventBatch.as(event, watcher.wantsPrevKv()));
-                }
-            }
+    private void measure(Watcher watcher, Page page) {
+        BitSet events = watcher.unsentIn(page, revision);
+        for (int i = events.nextSetBit(0); i >= 0; i = events.nextSetBit(i + 1)) {
+            measured.computeIfAbsent(watcher, first -> new Share(watcher, page.firstChange())).totalBytes +=
+                    EventBatch.size(EventBatch.as(page.changes().events().get(i), watcher.wantsPrevKv()));
         }
+    }
+
+    private void endMeasuring(Page page) {
+        measuredInPage = 0;
         nextToMeasure = page.changes().nextChange();
         isMeasuring = page.changes().isPartial();
         if (!isMeasuring) {
@@ -142,10 +153,6 @@ final class LargeRevision {
         }
     }
 
-    private boolean isFor(Watcher watcher, Event event) {
-        return event.getKv().getModRevision() == revision && watcher.wants(event);
-    }
-
     /** Sends a watch its events of one page. Returns false when the client or the memory had no room. */
     private boolean send(Share share, Page page) {
         Watcher watcher = share.watcher;
@@ -153,11 +160,7 @@ final class LargeRevision {
             unsent.remove();
             return true;
         }
-        List<Event> events = page.changes().events();
-        BitSet selected = new BitSet();
-        for (int i = 0; i < events.size(); i++) {
-            selected.set(i, isFor(watcher, events.get(i)));
-        }
+        BitSet selected = watcher.unsentIn(page, revision);
         Optional<EventBatch> batch = sender.batch(page, selected, watcher);
         if (batch.isEmpty()) {
             return false;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.vertx.core.Context;
 
@@ -371,7 +371,7 @@ public final class WatchStream {
 
     private void readChanges() {
         if (large != null) {
-            read(large.revision(), large.nextChange(), large.prevKv(), this::takePart);
+            read(large.revision(), large.nextChange(), large.prevKv(), this::stepInLarge);
             return;
         }
         long from = Long.MAX_VALUE;
@@ -383,38 +383,65 @@ public final class WatchStream {
         if (from <= newest) {
             // A watch that is created meanwhile may need earlier changes, or more of them.
             List<Watcher> readers = List.copyOf(watchers.values());
-            boolean prevKv = anyPrevKv;
-            read(from, 0, prevKv, page -> take(page, readers, prevKv));
+            read(from, 0, anyPrevKv, new Delivery(readers, anyPrevKv)::step);
         }
     }
 
-    private void read(long revision, int change, boolean prevKv, Consumer<Page> taker) {
+    /** @param step takes the page for one watch, and returns whether another step follows */
+    private void read(long revision, int change, boolean prevKv, Predicate<Page> step) {
         isReading = true;
         backend.changes().read(loop, revision, change, prevKv, read -> {
-            try {
-                if (read.failed()) {
-                    failUnlessTransient(read.cause());
-                    return;
-                }
-                Changes changes = read.result().changes();
-                if (isClosed || (changes.to() < revision && !changes.isPartial())) {
-                    return; // The replica that was read is behind the one that named the revision.
-                }
-                newest = Math.max(newest, changes.to());
-                isProceeding = true;
-                refusal(() -> taker.accept(read.result())).ifPresent(this::fail);
-            } finally {
-                isReading = false;
-                isProceeding = false;
+            isReading = false;
+            if (read.failed()) {
+                failUnlessTransient(read.cause());
+                return;
             }
-            proceed();
+            Changes changes = read.result().changes();
+            // Otherwise the replica that was read is behind the one that named the revision.
+            if (changes.to() >= revision || changes.isPartial()) {
+                newest = Math.max(newest, changes.to());
+                deliver(read.result(), step);
+            }
         });
     }
 
-    private void take(Page page, List<Watcher> readers, boolean prevKv) {
-        Changes changes = page.changes();
-        boolean hasRoom = true;
-        for (Watcher watcher : readers) {
+    private void deliver(Page page, Predicate<Page> step) {
+        isReading = false;
+        isProceeding = true;
+        try {
+            while (!isClosed && step.test(page)) {
+                if (page.shouldYield()) {
+                    isReading = true;
+                    page.continueLater(() -> deliver(page, step));
+                    return;
+                }
+            }
+        } catch (EtcdException refused) {
+            fail(refused.error());
+        } finally {
+            isProceeding = false;
+        }
+        proceed();
+    }
+
+    /** Delivery of one page to the watches that existed when it was requested. */
+    private final class Delivery {
+        private final List<Watcher> readers;
+        private final boolean prevKv;
+        private int served;
+        private boolean hasRoom = true;
+
+        Delivery(List<Watcher> readers, boolean prevKv) {
+            this.readers = readers;
+            this.prevKv = prevKv;
+        }
+
+        boolean step(Page page) {
+            Changes changes = page.changes();
+            if (served == readers.size()) {
+                return large != null ? stepInLarge(page) : changes.isPartial() && beginLarge(changes);
+            }
+            Watcher watcher = readers.get(served++);
             if (watcher.isCompacted(changes)) {
                 cancel(watcher, response(watcher.id(), 0).setCompactRevision(changes.compacted()));
             } else if (changes.isPartial()) {
@@ -422,23 +449,28 @@ public final class WatchStream {
             } else {
                 hasRoom = hasRoom && sender.send(watcher, page);
             }
+            return true;
         }
-        if (changes.isPartial()) {
+
+        /** Returns whether any watch needs the revision. */
+        private boolean beginLarge(Changes changes) {
             List<Watcher> due = readers.stream()
                     .filter(watcher -> !watcher.isClosed() && watcher.next() == changes.to() + 1)
                     .toList();
             if (!due.isEmpty()) {
-                large = new LargeRevision(changes, due, prevKv, sender, this::cancelAsTooLarge);
-                takePart(page);
+                large = new LargeRevision(changes, due, prevKv, sender, WatchStream.this::cancelAsTooLarge);
             }
+            return !due.isEmpty();
         }
     }
 
-    private void takePart(Page page) {
-        large.take(page);
+    private boolean stepInLarge(Page page) {
+        boolean goesOn = large.step(page);
         if (large.isDone()) {
             large = null;
+            return false;
         }
+        return goesOn;
     }
 
     private void cancelAsTooLarge(Watcher watcher) {

@@ -1,8 +1,11 @@
 package dev.ashlar.etcd.watch;
 
+import java.util.BitSet;
+
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.etcd.feed.Page;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest.FilterType;
@@ -127,11 +130,18 @@ final class Watcher {
         return silent;
     }
 
-    /** Whether an event is for this watch, and was not sent yet. */
-    boolean wants(Event event) {
-        return event.getKv().getModRevision() >= next
-                && (event.getType() == Event.EventType.PUT ? wantsPuts : wantsDeletions)
-                && range.contains(event.getKv().getKey());
+    /** Indexes of a page's events up to a revision that are for this watch, and were not sent yet. */
+    BitSet unsentIn(Page page, long lastRevision) {
+        BitSet found = isClosed || next > lastRevision ? new BitSet() : page.eventsIn(range);
+        for (int i = found.nextSetBit(0); i >= 0; i = found.nextSetBit(i + 1)) {
+            Event event = page.changes().events().get(i);
+            long revision = event.getKv().getModRevision();
+            boolean wantsType = event.getType() == Event.EventType.PUT ? wantsPuts : wantsDeletions;
+            if (revision < next || revision > lastRevision || !wantsType) {
+                found.clear(i);
+            }
+        }
+        return found;
     }
 
     /** Records that the events of a revision were sent. */
