@@ -25,7 +25,7 @@ bench: $(call chosen,bench,NAME,etcd,$(BENCHMARKS)) ## Compare with etcd, or run
 e2e: ## Deploy to a real cluster through Argo CD and run drills (NATIVE=1, DRILLS='name ...')
 
 ##@ Ship
-native-build: ## Build the native executables (GRAALVM_HOME; NATIVE_LEVEL=b for a quick build)
+native-build: ## Build the native executables (GRAALVM_HOME; EXECUTABLES=store for one; NATIVE_LEVEL=b for speed)
 dist: ## An archive of the native executables, which needs no Java
 images: ## Build and push both images (REGISTRY, TAG, NATIVE=1, PLAIN_HTTP=true)
 publish: ## Push both images and the Helm chart (REGISTRY, TAG)

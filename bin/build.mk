@@ -3,6 +3,7 @@
 # Looked up when a command runs: the target jdk may have installed them just before.
 JDK = $(shell bin/find-jdk 2>/dev/null)
 export PATH := $(PATH):$(CURDIR)/.tools/maven/bin
+# .mvn/jvm.config gives Maven the first JIT compiler alone and the serial collector: a build is too short to repay more.
 MVN = JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED $$MAVEN_OPTS" mvn -B -ntp
 
 # $(call chosen,TARGET,VARIABLE,DEFAULT,NAMES): the target TARGET-NAME for the name that VARIABLE holds.

@@ -14,7 +14,10 @@ GRAALVM_HOME ?=
 NATIVE ?=
 # -O level of the builder: b builds fast and runs slower (CI), 2 is its default and what is shipped
 NATIVE_LEVEL ?=
+# -march of the builder; bin/native has the defaults
+NATIVE_MARCH ?=
 NATIVE_ARGS ?=
+EXECUTABLES ?= store coordinator cli
 
 # What stands before `store` in the image's name: ashlar/, or ashlar- where a registry takes one name behind the user's (Docker Hub).
 IMAGE_PREFIX ?= $(or $(shell . bin/manifests.sh && yaml_values gitops/overlays/rolling/store/version.yaml image store: | sed 's/store:.*//'),ashlar/)
@@ -33,20 +36,10 @@ IMAGE_ARGS = -Dquarkus.container-image.push=true -Dquarkus.container-image.insec
   -Dquarkus.container-image.name='$(IMAGE_PREFIX:$(IMAGE_GROUP)/%=%)$${quarkus.application.name}' -Dquarkus.container-image.tag=$(TAG) \
   -Dquarkus.jib.base-jvm-image=$(BASE_JVM_IMAGE) -Dquarkus.jib.base-native-image=$(BASE_NATIVE_IMAGE)
 
-# Like the stamp of the jars. `native-build` builds again when its arguments differ from the last ones; the other targets take what is there.
-NATIVE_BUILD_ARGS = $(strip $(if $(NATIVE_LEVEL),-Dquarkus.native.additional-build-args-append=-O$(NATIVE_LEVEL)) \
-  $(if $(filter b,$(NATIVE_LEVEL)),-Dashlar-build.inlining=) $(NATIVE_ARGS))
+# Prerequisites of targets that need native services, or the native command line, of any level.
 NATIVE_STAMP := target/native.stamp
-ifneq ($(filter native-build,$(MAKECMDGOALS)),)
-ifneq ($(strip $(shell cat $(NATIVE_STAMP) 2>/dev/null)),$(strip $(NATIVE_BUILD_ARGS) .))
-$(NATIVE_STAMP): FORCE
-endif
-endif
-NATIVE_MODULES := store coordinator $(patsubst services/%/pom.xml,%,$(wildcard services/lib/*/pom.xml))
-NATIVE_SOURCES := pom.xml $(NATIVE_MODULES:%=services/%/pom.xml) $(shell find $(NATIVE_MODULES:%=services/%/src/main) -type f)
-ROCKSDB_LIBRARY := $(if $(filter aarch64 arm64,$(shell uname -m)),librocksdbjni-linux-aarch64.so,librocksdbjni-linux64.so)
-NATIVE_LIBRARIES := services/store/target/$(ROCKSDB_LIBRARY) services/coordinator/target/$(ROCKSDB_LIBRARY)
-$(NATIVE_STAMP): $(call missing,$(NATIVE_LIBRARIES) services/store/target/*-runner services/coordinator/target/*-runner)
+NATIVE_CLI := services/tools/cli/target/ashlar
+BUILT_WITH = $$(awk 'FNR == 1' services/store/target/native.built services/coordinator/target/native.built | paste -s -d ' ' -)
 
 .PHONY: manifests kind-images chart
 
@@ -57,8 +50,8 @@ manifests: jdk
 
 images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
 ifneq ($(NATIVE),)
-	@echo "Images of the native executables built with: $$(cat $(NATIVE_STAMP))"
-	JAVA_HOME="$(JDK)" bin/native images $(NATIVE_BUILD_ARGS) $(IMAGE_ARGS)
+	@echo "Images of the native executables built with: $(BUILT_WITH)"
+	JAVA_HOME="$(JDK)" bin/native images $(NATIVE_ARGS) $(IMAGE_ARGS)
 else
 	$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am $(IMAGE_ARGS) -Dquarkus.jib.platforms=$(PLATFORMS)
 endif
@@ -71,7 +64,7 @@ ENGINE ?= $(if $(shell command -v docker),docker,podman)
 # Build both images with Docker or Podman, and load them into the nodes of kind (KIND_CLUSTER_NAME, ENGINE, NATIVE=1).
 # They go as an archive: `kind load docker-image` runs the program docker, whichever engine has the nodes.
 kind-images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
-	$(if $(NATIVE),JAVA_HOME="$(JDK)" bin/native images $(NATIVE_BUILD_ARGS),$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am) \
+	$(if $(NATIVE),JAVA_HOME="$(JDK)" bin/native images $(NATIVE_ARGS),$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am) \
 	  $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM) -Dquarkus.jib.docker-executable-name=$(ENGINE)
 	mkdir -p target && for service in store coordinator; do rm -f target/kind-image.tar && \
 	  $(ENGINE) save -o target/kind-image.tar $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) && \
@@ -89,24 +82,20 @@ CHARTS ?= oci://$(REGISTRY)$(if $(IMAGE_GROUP),/charts)
 publish: chart images
 	$(HELM) push $(CHART) $(CHARTS) $(if $(filter true,$(PLAIN_HTTP)),--plain-http)
 
-# The command line has a stamp of its own: a change there builds no service again.
-NATIVE_CLI := services/tools/cli/target/ashlar
-CLI_MODULES := services/tools/cli services/lib/backup services/lib/client services/lib/common
-CLI_SOURCES := pom.xml $(CLI_MODULES:%=%/pom.xml) $(shell find $(CLI_MODULES:%=%/src/main) -type f)
-$(NATIVE_CLI): $(CLI_SOURCES) bin/native | $(STAMP)
-	JAVA_HOME="$(JDK)" bin/native cli $(if $(NATIVE_LEVEL),-O$(NATIVE_LEVEL))
+native-build: jdk
+	@JAVA_HOME="$(JDK)" bin/native build $(EXECUTABLES)
 
-native-build: $(NATIVE_STAMP) $(NATIVE_CLI)
+# bin/native compares contents, and touches these files only when it replaces an executable.
+$(NATIVE_STAMP): FORCE | jdk
+	@JAVA_HOME="$(JDK)" bin/native current store coordinator
 
-$(NATIVE_STAMP): $(NATIVE_SOURCES) bin/native | jdk
-	@echo "Building native executables: some minutes"
-	JAVA_HOME="$(JDK)" bin/native build $(NATIVE_BUILD_ARGS)
-	@mkdir -p $(@D) && echo '$(NATIVE_BUILD_ARGS) .' > $@
+$(NATIVE_CLI): FORCE | jdk
+	@JAVA_HOME="$(JDK)" bin/native current cli
 
 DIST := target/dist/ashlar-$(REVISION)-linux-$(shell uname -m).tar.gz
 
 dist: $(DIST)
-	@echo "$(DIST) has services built with: $$(cat $(NATIVE_STAMP))"
+	@echo "$(DIST) has services built with: $(BUILT_WITH)"
 
 $(DIST): $(NATIVE_STAMP) $(NATIVE_CLI) bin/dist
 	bin/dist $@
