@@ -39,6 +39,7 @@ bench-api bench-go-client: BENCH_BURN_IN = 80
 
 # The comparison for etcd's API alone, on JVMs (BENCH_ARGS=--native)
 bench-go-client: build
+	$(call ignored,ETCD_BENCHMARK,the benchmark builds its own load generator)
 	$(COMPARE) --workloads put:64,get:64,txn:64,watch:100 --page none $(BENCH_ARGS)
 
 # 50 and 1,000 keyspaces beside 50 etcds: memory and CPU (ETCD)
