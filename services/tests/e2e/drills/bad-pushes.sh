@@ -1,6 +1,7 @@
 # Pushes that cannot be right, and one while Argo CD is away: each is told where it is looked for, and at most one pod of a set
 # is away.
 [ -f "$(rollout_file store)" ] || die "environment $ENVIRONMENT has no partition: run this drill with ENVIRONMENT=partitioned"
+if covered_by bad-pushes || covered_by bad-canary; then return 0; fi
 client_up
 base=$(head_commit)
 untouched() { [ "$(pods_and_restarts)" = "$before" ] || die "$1 touched a pod"; }
@@ -24,6 +25,9 @@ k apply --server-side --force-conflicts -k "$(deployed)/gitops/bootstrap" > /dev
 wait_app ashlar 180
 untouched "a wrong repository"
 
+! refused=$(rollout release no-such-version) || die "a release of an image that does not exist was not refused"
+seen "make release: ${refused#rollout: }"
+uid=$(pod_field store-2 '{.metadata.uid}') others=$(pod_field store-0 '{.metadata.uid}')$(pod_field store-1 '{.metadata.uid}')
 parameter registry registry.invalid/nowhere
 push "A registry that does not exist"
 missing() {
@@ -37,7 +41,9 @@ eventually 180 "the first pod of each set misses the image" missing
 for pod in coordinator-0 coordinator-1 store-0 store-1; do pod_ready $pod || die "a wrong registry took $pod away"; done
 seen "a wrong registry: the first pod of each set misses its image, the others serve; bin/rollout status: $(rollout status | tail -1 | sed 's/^rollout: //')"
 revert_to "$base" "Back to the registry"
+eventually 300 "store-2 is back" pod_replaced store-2 "$uid"
 wait_services
+[ "$(pod_field store-0 '{.metadata.uid}')$(pod_field store-1 '{.metadata.uid}')" = "$others" ] || die "another store was restarted"
 before=$(pods_and_restarts)
 
 set_partition store 7

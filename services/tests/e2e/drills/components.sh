@@ -1,6 +1,6 @@
 # The components zone-spread and monitoring come by a push into an environment that serves, stay Synced and Healthy (STEADY_S seconds,
 # ten minutes unless told) and go by another: no request fails. Monitoring opens the metrics to the namespace `monitoring` alone.
-operator_definitions || { seen "**not run**: this cluster does not know the Prometheus operator's definitions"; return 0; }
+operator_definitions || { not_run "this cluster does not know the Prometheus operator's definitions"; return 0; }
 client_up
 plain=$(head_commit)
 scrape() { # NAMESPACE: status of the metrics of store-0, asked from there

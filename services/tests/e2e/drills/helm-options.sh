@@ -1,11 +1,10 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # The Helm chart with etcd's port, a keyspace, TLS and backups: an upgrade under load fails no request, and after the loss
 # of all data the chart restores the keys of both APIs from its backup. Argo CD takes over at the end.
-helm_up || { seen "**not run**: there is no Helm here (HELM)"; return 0; }
+helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
 client_up
 bin/chart "$work/chart.tgz" > /dev/null
-ka delete applications.argoproj.io ashlar store coordinator > /dev/null
-delete_namespace
+uninstall
 old=$(current_version store) new=$old-options
 retag ashlar/store "$old" "$new"
 with_options() { # VALUES: those of --set, besides the options of this drill
@@ -55,6 +54,4 @@ seen "restored: $(kn logs job/restore --tail=1)"
 service_scheme=http
 in_client ': > /tmp/curlrc'
 delete_namespace
-k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
-eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
-wait_services
+next_drill_uninstalls || reinstall

@@ -1,11 +1,10 @@
 # The Helm chart instead of Argo CD: `helm install` brings up a cluster that asks for tokens. `helm upgrade` changes its version under load, and
 # no request fails. After `helm uninstall` the claims are there, and a new installation has all data. Argo CD takes over at the end.
-helm_up || { seen "**not run**: there is no Helm here (HELM)"; return 0; }
+helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
 client_up
 make -s chart > /dev/null
 chart=$(ls -t target/dist/ashlar-chart-*.tgz | head -1)
-ka delete applications.argoproj.io ashlar store coordinator > /dev/null
-delete_namespace
+uninstall
 # The chart has one version for both services.
 old=$(current_version store)
 retag ashlar/coordinator "$(current_version coordinator)" "$old"
@@ -43,6 +42,4 @@ seen "after helm uninstall and install the data and the tokens are there"
 "$HELM" uninstall ashlar -n "$namespace" > /dev/null 2>&1
 in_client ': > /tmp/curlrc'
 delete_namespace
-k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
-eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
-wait_services
+next_drill_uninstalls || reinstall

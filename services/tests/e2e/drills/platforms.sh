@@ -1,5 +1,5 @@
 # `make images` builds for amd64 and arm64: both images are an index of two, made of a base image for both. No arm64 node is needed.
-[ -n "$own_cluster" ] || { seen "**not run**: the base image for both is made in the registry of the test cluster"; return 0; }
+[ -n "$own_cluster" ] || { not_run "the base image for both is made in the registry of the test cluster"; return 0; }
 registry=http://$REGISTRY/v2
 index=application/vnd.docker.distribution.manifest.list.v2+json
 single=application/vnd.docker.distribution.manifest.v2+json

@@ -4,7 +4,7 @@
 client_up
 other=$([ "$ENVIRONMENT" = rolling ] && echo partitioned || echo rolling)
 if [ "$strategies" != environments ]; then
-  seen "**not run**: after the drill upgrade, rolling and partitioned are two installations"
+  not_run "after an upgrade from 0.1.0, rolling and partitioned are two installations"
   return 0
 fi
 old=$(current_version store) new=$old-switch

@@ -1,7 +1,6 @@
 # Without Argo CD: `kubectl apply -k` of both overlays brings up a cluster. Argo CD takes it over later, and restarts no pod.
 client_up
-ka delete applications.argoproj.io ashlar store coordinator > /dev/null
-delete_namespace
+uninstall
 began=$(now_ms)
 k create namespace "$namespace" > /dev/null
 for service in coordinator store; do k apply -k "$(deployed)/gitops/overlays/current/$service" > /dev/null; done
@@ -9,9 +8,7 @@ for service in coordinator store; do kn rollout status "statefulset/$service" --
 eventually 120 "first write" put "$(service_url)" drill/applied kept
 seen "a write is acknowledged $(ms_since "$began") after the first command"
 pods=$(pods_and_restarts)
-k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
-eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
-wait_services
+reinstall
 [ "$(pods_and_restarts)" = "$pods" ] || die "Argo CD restarted a pod"
 reads "$(service_url)" drill/applied kept
 seen "Argo CD has taken it over, no pod was restarted"

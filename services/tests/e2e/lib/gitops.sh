@@ -72,6 +72,23 @@ delete_namespace() {
   k delete namespace "$namespace" > /dev/null
 }
 
+# For drills that install Ashlar in another way: removes the installation of Argo CD, with its data.
+uninstall() {
+  [ -z "${uninstalled:-}" ] || return 0
+  ka delete applications.argoproj.io ashlar store coordinator > /dev/null
+  delete_namespace
+  uninstalled=1
+}
+
+reinstall() {
+  k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
+  eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
+  wait_services
+  uninstalled=''
+}
+
+next_drill_uninstalls() { grep -qsx uninstall "services/tests/e2e/drills/${next_drill:-}.sh"; }
+
 # set_version SERVICE TAG: in the deployed repository, not yet committed
 set_version() {
   sed -i "s|\(image: ashlar/$1\):.*|\1:$2|" "$(deployed)/gitops/$stated/$1/version.yaml"
@@ -129,17 +146,21 @@ release_is_reverted() { # TAG REASON-PATTERN
 # Builds the images of an earlier commit with that commit as their tag, and removes the running cluster. The deployed
 # repository gets a commit with the manifests of that release, and then the parameters, not yet committed.
 replace_by_release() { # COMMIT
-  local source=target/released-$1
-  [ -d "$source" ] || { mkdir -p "$source" && git archive "$1" | tar x -C "$source"; }
-  make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE= \
+  local built source=$work/release-$1
+  built=$(bin/build-release "$1")
+  # In a copy, because the build of the images replaces the jars that other tests start.
+  [ -d "$source" ] || cp -a "$built" "$source"
+  MAVEN_OPTS="-Dmaven.compiler.useIncrementalCompilation=false ${MAVEN_OPTS:-}" \
+    make -s -C "$source" images REGISTRY="${PUSH_REGISTRY:-$REGISTRY}" PLAIN_HTTP="${PLAIN_HTTP:-false}" TAG="$1" NATIVE= \
     ${BASE_JVM_IMAGE:+BASE_JVM_IMAGE="$BASE_JVM_IMAGE"} > "$work/released" 2>&1 || die "no images of $1: $(tail -3 "$work/released")"
   ka delete applications.argoproj.io ashlar store coordinator > /dev/null
   delete_namespace
   rm -r "$(deployed)/gitops"
   git archive "$1" gitops | tar x -C "$(deployed)"
   push "The manifests of $1"
-  # An installation that began on `partitioned` of an earlier release stays with that folder.
-  [ "$ENVIRONMENT" = rolling ] || stated=overlays/$ENVIRONMENT strategies=overlays
+  # An installation that began on `partitioned` of 0.1.0 stays with that folder.
+  stated=overlays/rolling strategies=environments
+  [ "$ENVIRONMENT" = rolling ] || [ -d "$(deployed)/gitops/environments" ] || stated=overlays/$ENVIRONMENT strategies=overlays
   parameter registry "$REGISTRY"
   parameter repoURL "$GIT_URL"
   set_version store "$1"

@@ -4,6 +4,7 @@
 report_to=''
 drill=''
 drill_started=0
+drills_passed='' drills_not_run=''
 
 now_ms() { date +%s%3N; }
 say() { printf '%5ds  %s\n' "$SECONDS" "$*"; }
@@ -36,8 +37,19 @@ run_drill() { # NAME
   drill_begin "$1"
   . "services/tests/e2e/drills/$drill.sh"
   drill_end
-  eventually 300 "full strength after $drill" strong
+  [ -n "${uninstalled:-}" ] || eventually 300 "full strength after $drill" strong
+  [[ "$drills_not_run " == *" $drill "* ]] || drills_passed+=" $drill"
 }
+
+# not_run REASON: the drill lacks something that it needs. Under CI that is a failure.
+not_run() {
+  [ "${CI:-false}" = false ] || die "the drill $drill cannot run: $*"
+  seen "**not run**: $*"
+  drills_not_run+=" $drill"
+}
+
+# covered_by DRILL: whether that drill, which has all assertions of this one, has passed in this run
+covered_by() { [[ "$drills_passed " == *" $1 "* ]] && seen "checked by the drill $1"; }
 
 drill_begin() {
   drill=$1 drill_started=$(now_ms)
