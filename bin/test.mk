@@ -1,17 +1,23 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := all modules acceptance quick campaigns release histories contract etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := all modules acceptance quick faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) test-measure drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
 
 # Test classes at the same time: their processes wait more than they work.
 FORKS ?= 2
-ACCEPTANCE = $(MVN) -Dquick test -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false -Dacceptance.forks=$(FORKS)
+# The classes of a suite to run, as Surefire's -Dtest takes them.
+TESTS = dev/ashlar/acceptance/**/*Test
 ON_NATIVE = $(if $(NATIVE),-Dashlar.acceptance.native=true)
+PROGRAMS = build $(if $(NATIVE),$(NATIVE_STAMP) $(NATIVE_CLI))
 
-# $(call tagged,EXPRESSION): the acceptance tests with these JUnit tags. `make test` runs those without a tag.
-tagged = $(ACCEPTANCE) -Dtest='dev/ashlar/acceptance/**/*Test' -Dgroups='$1'
+# $(call tagged,EXPRESSION,MAVEN ARGUMENTS): the acceptance tests with these JUnit tags; at least one must run.
+# `make test` runs those without a tag. The target `build` has compiled the main sources.
+tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.main.skip -Denforcer.skip test \
+  -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false -Dacceptance.forks=$(FORKS) \
+  -Dtest='$(TESTS)' -Dgroups='$1' $2 && \
+  { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
 
 test-all: jdk
 	@$(MAKE) --no-print-directory test-modules && $(MAKE) --no-print-directory test-acceptance; status=$$?; echo; bin/test-summary; exit $$status
@@ -26,16 +32,30 @@ test-acceptance: build
 	@rm -rf services/tests/acceptance/target/surefire-reports
 	$(call tagged,none())
 
+test-faults: $(PROGRAMS)
+	$(CLEAR_REPORTS)
+	$(call tagged,faults | campaign$(if $(NATIVE), | native),$(ON_NATIVE))
+
 test-campaigns: build
 	$(CLEAR_REPORTS)
 	$(call tagged,campaign)
 
-# ASHLAR_LAST_RELEASE names a built checkout of the last release; without it, that commit is built from git history.
-# MIGRATION_MIB is the size of the data that is migrated under faults.
-test-release: build
+test-operations: build
 	$(CLEAR_REPORTS)
-	ASHLAR_LAST_RELEASE=$${ASHLAR_LAST_RELEASE:-$$(JAVA_HOME="$(JDK)" bin/build-release)} && export ASHLAR_LAST_RELEASE && \
-	  $(call tagged,release) $(if $(MIGRATION_MIB),-Dashlar.migration.mib=$(MIGRATION_MIB))
+	$(call tagged,benchmark)
+
+# $(call release_in,VARIABLE,COMMIT): exports the folder of a built release, unless the variable names one already.
+release_in = $1=$${$1:-$$(JAVA_HOME="$(JDK)" bin/build-release $2)} && export $1
+
+# MIGRATION_MIB is the size of the data that is migrated under faults, which is a test of old-release.
+test-release: build $(if $(MIGRATION_MIB),test-old-release)
+	$(CLEAR_REPORTS)
+	$(call release_in,ASHLAR_LAST_RELEASE) && $(call tagged,release)
+
+test-old-release: build
+	$(CLEAR_REPORTS)
+	$(call release_in,ASHLAR_OLD_RELEASE,2d789bd5) && \
+	  $(call tagged,old-release,$(if $(MIGRATION_MIB),-Dashlar.migration.mib=$(MIGRATION_MIB)))
 
 # MODULE is a module, or one of the packages that share a module.
 MODULE_OF_access := server
@@ -73,19 +93,20 @@ SEED ?= 25
 test-contract: build
 	@services/tests/acceptance/src/contract/run --examples $(EXAMPLES) --seed $(SEED)
 
-test-etcd: build
+test-etcd: $(PROGRAMS)
 	$(CLEAR_REPORTS)
-	$(call tagged,suites) $(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) \
-	  $(if $(ETCD_MIB),-Dashlar.migrate.mib=$(ETCD_MIB)) $(ON_NATIVE)
+	$(call tagged,suites,$(if $(SUITES),-Dashlar.etcd.suites=$(SUITES)) \
+	  $(if $(ETCD_MIB),-Dashlar.migrate.mib=$(ETCD_MIB)) $(ON_NATIVE))
 
 # No other test runs beside these suites: some of their tests give a watch event only 150 ms.
-test-etcd-long: build
+test-etcd-long: TESTS = PublicSuitesTest
+test-etcd-long: $(PROGRAMS)
 	$(CLEAR_REPORTS)
-	$(ACCEPTANCE) -Dtest=PublicSuitesTest -Dashlar.etcd.suites=kubernetes,original $(ON_NATIVE)
+	$(call tagged,suites,-Dashlar.etcd.suites=kubernetes$(comma)original $(ON_NATIVE))
 
-test-etcd-programs: build
+test-etcd-programs: $(PROGRAMS)
 	$(CLEAR_REPORTS)
-	$(call tagged,programs) $(ON_NATIVE)
+	$(call tagged,programs,$(ON_NATIVE))
 
 test-measure:
 	@$(MAKE) --no-print-directory test-quick MODULE=benchmarks
@@ -111,10 +132,10 @@ NATIVE_WITHOUT = cluster/*Test commits/*Test documents/*Test history/*Test layer
   rollout/TwinTest etcd/EtcdAfterFinalizeTest placement/LostCoordinatorDiskTest etcd/EtcdFaultsTest client/ClientThroughLeaderKillTest
 NATIVE_TESTS = dev/ashlar/acceptance/**/*Test $(NATIVE_WITHOUT:%=!dev/ashlar/acceptance/%)
 
-test-native: $(NATIVE_STAMP) $(NATIVE_CLI)
+test-native: TESTS = $(subst $() ,$(comma),$(strip $(NATIVE_TESTS)))
+test-native: build $(NATIVE_STAMP) $(NATIVE_CLI)
 	$(CLEAR_REPORTS)
-	$(ACCEPTANCE) -Dtest='$(subst $() ,$(comma),$(strip $(NATIVE_TESTS)))' -Dgroups='none() | campaign | native' \
-	  -Dashlar.acceptance.native=true -Dashlar.acceptance.rounds=$(NATIVE_ROUNDS)
+	$(call tagged,none() | faults | campaign | native,-Dashlar.acceptance.native=true -Dashlar.acceptance.rounds=$(NATIVE_ROUNDS))
 
 # Deploy to a real cluster by git push through Argo CD and run the drills (NATIVE=1, DRILLS="name ...")
 e2e: jdk

@@ -22,14 +22,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [lint, test, test SUITE=campaigns, test SUITE=release]
+        target: [lint, test, test SUITE=faults, test SUITE=release]
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the lint and the suite `release` read the commit of the last release
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: make ${{ matrix.target }}
+      # As root, because the tests of full disks mount a tmpfs. Maven keeps the runner's cached repository.
+      - run: sudo -E env "PATH=$PATH" "MAVEN_OPTS=-Duser.home=$HOME" make ${{ matrix.target }}
+      - if: always()
+        run: sudo chown -R "$USER" . ~/.m2
+      - run: bin/test-summary --no-skips
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

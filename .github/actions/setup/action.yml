@@ -11,7 +11,7 @@ runs:
     - uses: mamba-org/setup-micromamba@v2
       with:
         environment-name: tools
-        create-args: actionlint etcd kubernetes-client kubernetes-helm shellcheck
+        create-args: actionlint etcd kubernetes-client kubernetes-helm seaweedfs shellcheck
         condarc: |
           channels: [conda-forge]
         init-shell: none
@@ -21,5 +21,5 @@ runs:
         echo "$MAMBA_ROOT_PREFIX/envs/tools/bin" >> "$GITHUB_PATH"
         echo "ETCD=$MAMBA_ROOT_PREFIX/envs/tools/bin/etcd" >> "$GITHUB_ENV"
         sudo apt-get -q update
-        sudo apt-get -q -y install --no-install-recommends prometheus
+        sudo apt-get -q -y install --no-install-recommends mawk original-awk prometheus
         sudo systemctl stop prometheus

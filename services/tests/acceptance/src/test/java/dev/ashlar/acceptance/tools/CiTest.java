@@ -19,74 +19,95 @@ class CiTest {
     @TempDir
     Path checkout;
 
-    @TempDir
-    Path copies;
-
     @BeforeEach
     void copyScripts() throws Exception {
         Programs.copy(ROOT.resolve(".ci"), checkout.resolve(".ci"));
         Programs.copy(ROOT.resolve("bin"), checkout.resolve("bin"));
-        Files.createDirectories(checkout.resolve("tools/cluster"));
+        Files.createDirectories(checkout.resolve("services"));
+        Files.writeString(checkout.resolve(".ci/parts"), """
+                install_tools() { :; }
+                part_bad() { # fails in the middle of a step
+                  step broken
+                  step echo unreachable
+                }
+                part_good() { # passes
+                  step echo reached
+                }
+                broken() { false; echo unreachable; }
+                """);
     }
 
-    private Ended run(String firstStep, int skipped) throws Exception {
-        Path reports = Files.createDirectories(checkout.resolve("services/store/target/surefire-reports"));
-        Files.writeString(
-                reports.resolve("OneTest.txt"), "Tests run: 2, Failures: 0, Errors: 0, Skipped: " + skipped + "\n");
-        return script("step " + firstStep + "; step echo second");
+    private Ended run(String firstStep) throws Exception {
+        return script("""
+                . .ci/common
+                skip() {
+                  mkdir -p services/store/target/surefire-reports
+                  echo "Tests run: 2, Failures: 0, Errors: 0, Skipped: $1, Time elapsed: 1.5 s -- in OneTest" \
+                    > services/store/target/surefire-reports/OneTest.txt
+                }
+                begin run; step %s; step echo second
+                """.formatted(firstStep));
     }
 
-    private Ended script(String steps) throws Exception {
-        Map<String, String> folders =
-                Map.of("TEST_TOOLS", checkout.resolve("tools").toString(), "TMPDIR", copies.toString());
-        return Programs.run(checkout, folders, "bash", "-c", ". .ci/common; " + steps);
-    }
-
-    private Ended buildNative(String recipe) throws Exception {
-        Files.createDirectories(checkout.resolve("target"));
-        Files.writeString(checkout.resolve("Makefile"), "native-build:\n\t" + recipe + "\n");
-        return script("step start_native_build LEVEL=b; step finish_native_build; step cat target/built");
+    private Ended script(String text) throws Exception {
+        return Programs.run(checkout, Map.of(), "bash", "-c", text);
     }
 
     @Test
     void everyStepRuns() throws Exception {
-        Ended ended = run("true", 0);
+        Ended ended = run("skip 0");
 
         assertThat(ended.code()).as(ended.text()).isZero();
         assertThat(ended.text()).contains("\nsecond\n", "in all");
+        assertThat(checkout.resolve("target/ci/run/classes.txt")).content().containsOnlyOnce("1.5  OneTest");
     }
 
     @Test
     void aFailedStepFailsTheRun() throws Exception {
-        Ended ended = run("false", 0);
+        Ended ended = run("false");
 
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.text()).contains("FAILED in: false").doesNotContain("second");
     }
 
     @Test
-    void stepsAfterTheNativeBuildRunInItsCopy() throws Exception {
-        Ended ended = buildNative("@echo level $(LEVEL) > target/built");
+    void theOtherPartsRunAfterAFailure() throws Exception {
+        Ended ended = script(".ci/long");
 
-        assertThat(ended.code()).as(ended.text()).isZero();
-        assertThat(ended.text()).contains("\nlevel b\n");
-        assertThat(checkout.resolve("target/built")).doesNotExist();
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).containsPattern("bad +FAILED.*\\ngood +passed").doesNotContain("unreachable");
     }
 
     @Test
-    void aFailedNativeBuildFailsTheRun() throws Exception {
-        Ended ended = buildNative("@echo no builder; false");
+    void aPartRunsAlone() throws Exception {
+        Ended ended = script(".ci/long good");
+
+        assertThat(ended.code()).as(ended.text()).isZero();
+        assertThat(ended.text()).contains("\nreached\n").doesNotContain("bad");
+    }
+
+    @Test
+    void anUnknownPartRunsNothing() throws Exception {
+        Ended ended = script(".ci/long good god");
 
         assertThat(ended.code()).isEqualTo(2);
-        assertThat(ended.text()).contains("no builder", "FAILED in: finish_native_build");
-        assertThat(copies).as("keeps the logs").isNotEmptyDirectory();
+        assertThat(ended.text()).contains("no part 'god'").doesNotContain("reached");
+    }
+
+    @Test
+    void aDrillThatCannotRunFailsOnlyUnderCi() throws Exception {
+        Files.copy(ROOT.resolve("services/tests/e2e/lib/report.sh"), checkout.resolve("report.sh"));
+        String drill = ". ./report.sh; work=. drill=helm; not_run 'no Helm'";
+
+        assertThat(script("unset CI; " + drill).code()).isZero();
+        assertThat(script(". .ci/common; " + drill)).isEqualTo(new Ended(1, "e2e: the drill helm cannot run: no Helm"));
     }
 
     @Test
     void aSkippedTestFailsTheRun() throws Exception {
-        Ended ended = run("true", 1);
+        Ended ended = run("skip 1");
 
         assertThat(ended.code()).isEqualTo(1);
-        assertThat(ended.text()).contains("Tests were skipped", "FAILED in: true");
+        assertThat(ended.text()).contains("Tests were skipped", "FAILED in: skip 1");
     }
 }
