@@ -305,6 +305,16 @@ final class EtcdBackend implements Backend {
         });
     }
 
+    @Override
+    public boolean isCleaning() {
+        return seen().filter(Seen::isCleaning).isPresent();
+    }
+
+    @Override
+    public Future<Void> defragment() {
+        return local.defragment(number);
+    }
+
     // ---- This store
 
     @Override

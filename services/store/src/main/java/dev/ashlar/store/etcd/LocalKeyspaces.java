@@ -159,6 +159,14 @@ class LocalKeyspaces {
         return listeners.keySet();
     }
 
+    /** Compacts the files of a keyspace. A store without a replica has none. On an event loop. */
+    Future<Void> defragment(int number) {
+        return replica()
+                .map(replica -> Future.fromCompletionStage(replica.kv().defragment(number), vertx.getOrCreateContext()))
+                .orElseGet(Future::succeededFuture)
+                .recover(logged -> Future.failedFuture(EtcdError.NOT_DEFRAGMENTED.exception()));
+    }
+
     /** Reads a page of changes. Fails with {@link EtcdError#NO_LEADER} when the replica has gone. */
     Future<Changes> changes(int number, ChangeQuery query) {
         return vertx.executeBlocking(

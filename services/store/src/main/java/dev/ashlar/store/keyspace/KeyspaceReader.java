@@ -1,6 +1,7 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RangeRequest;
@@ -23,6 +24,9 @@ public interface KeyspaceReader {
 
     /** Answers a range of one key. That is cheaper than {@link #readKeyspace}, and gives the same. */
     Applied readKey(int number, RangeRequest request) throws IOException;
+
+    /** Removes the deleted rows of a keyspace from the files, in the background. No read notices that. */
+    CompletableFuture<Void> defragment(int number);
 
     /** Estimate of the keys and values in the response to a command, in bytes. */
     long responseBytes(KeyspaceCommand command) throws IOException;

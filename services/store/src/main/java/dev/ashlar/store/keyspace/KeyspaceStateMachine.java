@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
 
@@ -47,6 +48,9 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private final RowCache cache;
 
     private final VisibleKeyspaces visible = new VisibleKeyspaces();
+    private final FreedSpace freed = new FreedSpace(number -> {
+        var unused = defragment(number);
+    });
 
     /** Numbers of the keyspaces that were changed in this turn. */
     private final Set<Integer> changed = new HashSet<>();
@@ -147,6 +151,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     protected final void keyspacesWritten() {
         turn.clear();
         keyspaces.ifPresent(all -> visible.written(all, changed, appliedIndex()));
+        keyspaces.ifPresent(all -> freed.written(all, changed));
         changed.clear();
         isWriting = false;
         Runnable callback = listener;
@@ -184,7 +189,13 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     @Override
     public final long responseBytes(KeyspaceCommand command) throws IOException {
-        return ResponseSize.of(newest, command);
+        return ResponseSize.of(new BoundedRows(database()), command);
+    }
+
+    @Override
+    public final CompletableFuture<Void> defragment(int number) {
+        RowKeys keys = new RowKeys(number);
+        return database().compactions().request(keys.first(), keys.last());
     }
 
     /** Runs a read on a view of the shard. */

@@ -8,10 +8,9 @@ import dev.ashlar.raft.state.StateDatabase;
 
 /** Rows as they are written at each moment, for any thread. */
 final class NewestRows extends RocksRows {
-    private final StateDatabase database;
 
     NewestRows(StateDatabase database) {
-        this.database = database;
+        super(database);
     }
 
     @Override
@@ -20,7 +19,7 @@ final class NewestRows extends RocksRows {
     }
 
     @Override
-    <T> T walk(byte[] low, byte[] high, Walk<T> walk) throws IOException {
-        return database.walk(low, high, true, walk);
+    void walk(byte[] low, byte[] high, Walk<?> walk) throws IOException {
+        database.walk(low, high, true, walk);
     }
 }

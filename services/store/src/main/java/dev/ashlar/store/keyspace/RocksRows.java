@@ -1,35 +1,68 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.util.function.LongSupplier;
 
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
-
-/** Table over a RocksDB database. Subclasses decide which moment a read sees. */
+import dev.ashlar.raft.state.StateDatabase;
+/**
+ * Table over a RocksDB database, which has the ranges compacted where its scans meet many tombstones. Subclasses decide which
+ * moment a read sees.
+ */
 abstract class RocksRows implements Table {
-    /** Runs a walk with an iterator that has the given bounds. */
-    abstract <T> T walk(byte[] low, byte[] high, Walk<T> walk) throws IOException;
+    final StateDatabase database;
 
-    /** Takes no step after the last wanted row, because that step may pass many tombstones. */
+    /** Receiver of rows, which may ask how many tombstones its scan has skipped so far. */
+    interface CountingVisitor {
+        boolean visit(byte[] key, byte[] value, LongSupplier tombstones) throws IOException;
+    }
+
+    RocksRows(StateDatabase database) {
+        this.database = database;
+    }
+
+    /** Runs a walk with an iterator that has the given bounds. */
+    abstract void walk(byte[] low, byte[] high, Walk<?> walk) throws IOException;
+
     @Override
     public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-        walk(low, high, iterator -> {
-            iterator.seekToFirst();
-            while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
-                iterator.next();
-            }
-            return true;
-        });
+        visit(low, high, true, (key, value, tombstones) -> visitor.visit(key, value));
     }
 
     @Override
     public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+        visit(low, high, false, (key, value, tombstones) -> visitor.visit(key, value));
+    }
+
+    /** Returns the number of skipped tombstones. Takes no step after the last wanted row, because that step may skip many. */
+    final long visit(byte[] low, byte[] high, boolean isForward, CountingVisitor visitor) throws IOException {
+        long[] skipped = new long[1];
         walk(low, high, iterator -> {
-            iterator.seekToLast();
-            while (iterator.isValid() && visitor.visit(iterator.key(), iterator.value())) {
-                iterator.prev();
+            LongSupplier tombstones = database.countTombstones();
+            if (isForward) {
+                iterator.seekToFirst();
+            } else {
+                iterator.seekToLast();
             }
+            long rows = 0;
+            byte[] end = isForward ? high : low;
+            for (; iterator.isValid(); rows++) {
+                byte[] key = iterator.key();
+                if (!visitor.visit(key, iterator.value(), tombstones)) {
+                    end = key;
+                    break;
+                }
+                if (isForward) {
+                    iterator.next();
+                } else {
+                    iterator.prev();
+                }
+            }
+            skipped[0] = tombstones.getAsLong();
+            database.compactions().scanned(isForward ? low : end, isForward ? end : high, rows, skipped[0]);
             return true;
         });
+        return skipped[0];
     }
 }

@@ -9,11 +9,10 @@ import dev.ashlar.raft.state.StateView;
 
 /** Rows at one moment, for any thread. */
 final class ViewedRows extends RocksRows {
-    private final StateDatabase database;
     private final StateView view;
 
     ViewedRows(StateDatabase database, StateView view) {
-        this.database = database;
+        super(database);
         this.view = view;
     }
 
@@ -23,7 +22,7 @@ final class ViewedRows extends RocksRows {
     }
 
     @Override
-    <T> T walk(byte[] low, byte[] high, Walk<T> walk) throws IOException {
-        return database.walk(view, low, high, walk);
+    void walk(byte[] low, byte[] high, Walk<?> walk) throws IOException {
+        database.walk(view, low, high, walk);
     }
 }

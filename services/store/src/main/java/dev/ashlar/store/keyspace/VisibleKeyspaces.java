@@ -26,6 +26,7 @@ public final class VisibleKeyspaces {
      * @param isBeingRestored whether parts of a backup are still to come
      * @param isBeingCopied whether that restore is the copy of a running etcd
      * @param answers whether reads are answered: no restore, join or revocation is in progress
+     * @param isCleaning whether compacted versions, or the keys of a lease, are still to be deleted
      */
     public record Seen(
             long revision,
@@ -34,7 +35,8 @@ public final class VisibleKeyspaces {
             boolean isJoined,
             boolean isBeingRestored,
             boolean isBeingCopied,
-            boolean answers) {
+            boolean answers,
+            boolean isCleaning) {
         public boolean canBeJoined() {
             return !isJoined && !isBeingRestored;
         }
@@ -113,6 +115,7 @@ public final class VisibleKeyspaces {
                 keyspace.isJoined() && !keyspace.isJoining(),
                 keyspace.isBeingRestored(),
                 keyspace.isBeingCopied(),
-                !keyspace.isBeingRestored() && !keyspace.isJoining() && !keyspace.isRevoking());
+                !keyspace.isBeingRestored() && !keyspace.isJoining() && !keyspace.isRevoking(),
+                keyspace.needsCleaning());
     }
 }

@@ -1,20 +1,40 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
+import dev.ashlar.etcd.state.RowKeys;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
 
-/** Written rows, for the thread that applies entries. */
+/**
+ * Written rows, for the thread that applies entries. A transaction may scan one range a hundred times, so the runs of tombstones
+ * that a scan has skipped are remembered until the next write, and later scans seek past them.
+ */
 final class WrittenRows extends RocksRows {
-    private final StateDatabase database;
+    /** Skipping this many tombstones costs about as much as a seek with a new iterator. */
+    private static final int GAP_TOMBSTONES_MIN = 64;
+
+    private static final long GAPS_BYTES_MAX = 4 << 20;
+    private static final int GAP_OVERHEAD_BYTES = 100;
+
     private final RowCache cache;
     private final IntSupplier stateInCache;
 
+    /** Disjoint intervals without a row: from the key (inclusive) to the value (exclusive). */
+    private final NavigableMap<byte[], byte[]> gaps = new TreeMap<>(Arrays::compareUnsigned);
+
+    private long gapsBytes;
+    private int stateOfGaps;
+    private long sequenceOfGaps;
+
     WrittenRows(StateDatabase database, RowCache cache, IntSupplier stateInCache) {
-        this.database = database;
+        super(database);
         this.cache = cache;
         this.stateInCache = stateInCache;
     }
@@ -38,7 +58,76 @@ final class WrittenRows extends RocksRows {
     }
 
     @Override
-    <T> T walk(byte[] low, byte[] high, Walk<T> walk) throws IOException {
-        return database.walkCold(low, high, walk);
+    public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
+        forgetOldGaps();
+        byte[] from = low;
+        while (Arrays.compareUnsigned(from, high) < 0) {
+            Map.Entry<byte[], byte[]> gap = gaps.floorEntry(from);
+            if (gap != null && Arrays.compareUnsigned(from, gap.getValue()) < 0) {
+                from = gap.getValue();
+                continue;
+            }
+            byte[] nextGap = gaps.higherKey(from);
+            byte[] to = nextGap != null && Arrays.compareUnsigned(nextGap, high) < 0 ? nextGap : high;
+            if (!new Segment(from, visitor).scanTo(to)) {
+                return;
+            }
+            from = to;
+        }
+    }
+
+    private void forgetOldGaps() throws IOException {
+        long sequence = database.sequence();
+        if (sequence != sequenceOfGaps || stateInCache.getAsInt() != stateOfGaps) {
+            gaps.clear();
+            gapsBytes = 0;
+            sequenceOfGaps = sequence;
+            stateOfGaps = stateInCache.getAsInt();
+        }
+    }
+
+    /** Scan between two known gaps, which records new ones. */
+    private final class Segment {
+        private final byte[] low;
+        private final Visitor visitor;
+
+        /** Null before the first row. */
+        private byte[] lastRow;
+
+        private long tombstonesAtLastRow;
+        private boolean goesOn = true;
+
+        Segment(byte[] low, Visitor visitor) {
+            this.low = low;
+            this.visitor = visitor;
+        }
+
+        /** Returns whether the visitor wants more rows. */
+        boolean scanTo(byte[] high) throws IOException {
+            long total = visit(low, high, true, (key, value, tombstones) -> {
+                reached(key, tombstones.getAsLong());
+                goesOn = visitor.visit(key, value);
+                return goesOn;
+            });
+            if (goesOn) {
+                reached(high, total);
+            }
+            return goesOn;
+        }
+
+        private void reached(byte[] row, long tombstones) {
+            if (tombstones - tombstonesAtLastRow >= GAP_TOMBSTONES_MIN && gapsBytes < GAPS_BYTES_MAX) {
+                byte[] first = lastRow == null ? low : RowKeys.after(lastRow);
+                gaps.put(first, row);
+                gapsBytes += first.length + row.length + GAP_OVERHEAD_BYTES;
+            }
+            lastRow = row;
+            tombstonesAtLastRow = tombstones;
+        }
+    }
+
+    @Override
+    void walk(byte[] low, byte[] high, Walk<?> walk) throws IOException {
+        database.walkCold(low, high, walk);
     }
 }

@@ -70,9 +70,10 @@ class RangeEntryTest {
     @Test
     void applyingItDoesNotPassOverRowsThatWereDeletedBefore() throws IOException {
         try (ShardOfTombstones large = new ShardOfTombstones(kv, "p/last")) {
+            // Only the first search is sure to meet the tombstones, since it has them compacted.
+            long searchNanos = ShardOfTombstones.cpuNanos(() -> large.shard.rangeKeys(ALL));
             RangeKeys found = large.shard.rangeKeys(ALL);
             assertThat(found.deletions()).hasSize(1);
-            long searchNanos = ShardOfTombstones.cpuNanos(() -> large.shard.rangeKeys(ALL));
             RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
 
             long applyNanos = ShardOfTombstones.cpuNanos(() -> large.apply(entry.parts()));

@@ -19,7 +19,7 @@ class OldRevisionsTest {
 
     private long due(long revision, long bytes, boolean isCleaning, long afterMs) {
         return revisions.due(
-                new Seen(revision, bytes, AuthRow.getDefaultInstance(), true, false, false, true),
+                new Seen(revision, bytes, AuthRow.getDefaultInstance(), true, false, false, true, false),
                 isCleaning,
                 START_MS + afterMs);
     }

@@ -57,6 +57,21 @@ class CatchUpTest {
         assertThat(catchUp.size()).isEqualTo(1);
     }
 
+    @Test
+    void watchesThatResumeTogetherShareOneRead() {
+        long readsBefore = shards.reads.get();
+        for (int i = 0; i < 100; i++) {
+            watch(new Filter("k" + i, true, 0, Client.PLAIN), new long[] {0, 0});
+        }
+
+        for (int run = 0; run < 100; run++) {
+            catchUp.run(0, caughtUp::add);
+        }
+
+        assertThat(caughtUp).hasSize(100);
+        assertThat(shards.reads).hasValue(readsBefore + 1);
+    }
+
     private Subscription watch(Filter filter, long[] position) {
         Subscription made = new Subscription(
                 filter, vertx.getOrCreateContext(), new Client(true), position.clone(), 0, unsent, () -> {});

@@ -32,6 +32,8 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
     private final Path root = Files.createTempDirectory("feed");
     private final List<KvStateMachine> shards = new ArrayList<>();
     private final AtomicLong index = new AtomicLong();
+    final AtomicLong reads = new AtomicLong();
+
     /** Whether a read fails as by a bug. */
     volatile boolean broken;
     /** Whether each read of a shard is followed by a new event, except in the last shard. */
@@ -65,6 +67,7 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
 
     @Override
     CompletableFuture<HistoryRows> read(int shard, long after, int bytesMax) {
+        reads.incrementAndGet();
         if (broken) {
             throw new IllegalStateException("a planted bug");
         }

@@ -44,6 +44,12 @@ public interface Backend {
      */
     Future<Void> snapshot(Caller caller, OutputStream out);
 
+    /** Whether this store still has to delete versions that a compaction has made unreachable. */
+    boolean isCleaning();
+
+    /** Returns the disk space of the keyspace's deleted versions on this store. */
+    Future<Void> defragment();
+
     /** Header for an answer of this store. */
     ResponseHeader header(long revision);
 

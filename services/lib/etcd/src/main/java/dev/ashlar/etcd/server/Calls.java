@@ -95,8 +95,8 @@ final class Calls {
             case STATUS -> maintenance.status();
             case MEMBER_LIST -> maintenance.members((MemberListRequest) request, caller);
             case ALARM -> maintenance.alarm((AlarmRequest) request);
-            // RocksDB gives space back by itself. As in etcd, this answer has no header.
-            case DEFRAGMENT -> Future.succeededFuture(EMPTY);
+            // As in etcd, this response has no header.
+            case DEFRAGMENT -> maintenance.defragment().map(EMPTY);
             default -> Future.failedFuture(EtcdError.NOT_SERVED.exception());
         };
     }

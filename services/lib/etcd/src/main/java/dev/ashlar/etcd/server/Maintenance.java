@@ -1,7 +1,11 @@
 package dev.ashlar.etcd.server;
 
+import java.util.function.BooleanSupplier;
+
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
@@ -21,6 +25,13 @@ import dev.ashlar.etcd.state.EtcdError;
 final class Maintenance {
     /** A small keyspace is full when less than this part of its quota is left. */
     private static final int PART_LEFT = 20;
+
+    private static final long POLL_MS = 50;
+
+    /** Time for which a call waits for the cleaning after a compaction. Disarming ends within etcdctl's default timeout. */
+    private static final long DISARM_WAIT_MS = 4_000;
+
+    private static final long DEFRAGMENT_WAIT_MS = 60_000;
 
     private final Backend backend;
 
@@ -75,15 +86,45 @@ final class Maintenance {
                 });
             // The response lists the alarms that the call has cleared: none.
             case DEACTIVATE ->
-                backend.caughtUp().map(revision -> {
-                    if (isFull() && request.getAlarm() == AlarmType.NOSPACE) {
-                        throw EtcdError.ALARM_STAYS.exception();
-                    }
-                    return encoded(revision, AlarmResponse.getDefaultInstance());
-                });
+                backend.caughtUp()
+                        .compose(revision -> waitWhile(() -> isFull() && backend.isCleaning(), DISARM_WAIT_MS)
+                                .map(revision))
+                        .map(revision -> {
+                            if (isFull() && request.getAlarm() == AlarmType.NOSPACE) {
+                                throw EtcdError.ALARM_STAYS.exception();
+                            }
+                            return encoded(revision, AlarmResponse.getDefaultInstance());
+                        });
             case ACTIVATE -> Future.failedFuture(EtcdError.ALARM_NOT_RAISED.exception());
             case UNRECOGNIZED -> Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
         };
+    }
+
+    /** Includes what earlier compactions free. Without a leader it works, as in etcd, on what this store has deleted so far. */
+    Future<Void> defragment() {
+        Future<Void> cleaned = backend.status().getLeader() == 0
+                ? Future.succeededFuture()
+                : backend.caughtUp().compose(revision -> waitWhile(backend::isCleaning, DEFRAGMENT_WAIT_MS));
+        return cleaned.transform(done -> backend.defragment());
+    }
+
+    /** Succeeds when a condition has ended, or the time is over. */
+    private static Future<Void> waitWhile(BooleanSupplier condition, long waitMs) {
+        if (!condition.getAsBoolean()) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> ended = Promise.promise();
+        Vertx vertx = Vertx.currentContext().owner();
+        long deadline = vertx.setTimer(waitMs, late -> ended.tryComplete());
+        long polls = vertx.setPeriodic(POLL_MS, poll -> {
+            if (!condition.getAsBoolean()) {
+                ended.tryComplete();
+            }
+        });
+        return ended.future().onComplete(done -> {
+            vertx.cancelTimer(deadline);
+            vertx.cancelTimer(polls);
+        });
     }
 
     Future<byte[]> members(MemberListRequest request, Caller caller) {

@@ -52,6 +52,10 @@ public enum EtcdError {
     NOT_A_REQUEST(Code.INVALID_ARGUMENT, "ashlar: the request is not valid for this call"),
     NOT_SERVED(Code.UNIMPLEMENTED, "ashlar: this call of etcd's API is not served"),
     ALARM_NOT_RAISED(Code.UNIMPLEMENTED, "ashlar: clients cannot raise alarms; nothing was changed"),
+    NOT_DEFRAGMENTED(
+            Code.FAILED_PRECONDITION,
+            "ashlar: the defragmentation did not finish, and no key was changed. Check the store's free disk space"
+                    + " and its log, then try again"),
     ALARM_STAYS(
             Code.FAILED_PRECONDITION,
             "ashlar: the keyspace is still full, so NOSPACE stays. Delete keys and compact, or raise the quota; the alarm then"

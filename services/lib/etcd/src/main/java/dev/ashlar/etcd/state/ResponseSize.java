@@ -102,10 +102,14 @@ public final class ResponseSize {
     private long keys(KeyRange range, long worst) throws IOException {
         long[] bytes = {writtenBytes};
         if (++lookups <= LOOKUPS_MAX) {
-            new Versions(table, rows, ReadBudget.ofCommands()).newestIn(range, found -> {
-                bytes[0] += found.version().getBytes();
-                return ++lookups <= LOOKUPS_MAX;
-            });
+            try {
+                new Versions(table, rows, ReadBudget.ofCommands()).newestIn(range, found -> {
+                    bytes[0] += found.version().getBytes();
+                    return ++lookups <= LOOKUPS_MAX;
+                });
+            } catch (SlowScanException unknown) {
+                return worst;
+            }
         }
         return lookups > LOOKUPS_MAX ? worst : Math.min(bytes[0], worst);
     }

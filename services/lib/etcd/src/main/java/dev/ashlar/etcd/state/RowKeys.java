@@ -66,12 +66,12 @@ public final class RowKeys {
     }
 
     /** First row that a keyspace can have. */
-    byte[] first() {
+    public byte[] first() {
         return row((byte) 0, 0).array();
     }
 
     /** First row after all of a keyspace. */
-    byte[] last() {
+    public byte[] last() {
         return row((byte) -1, 0).array();
     }
 

@@ -103,6 +103,37 @@ class CallsTest {
     }
 
     @Test
+    void defragmentingRightAfterACompactionIncludesWhatThatFrees() throws Exception {
+        JsonObject response = callBeforeTheCleaning("maintenance/defragment", "{}");
+
+        assertThat(response.fieldNames()).isEmpty();
+        assertThat(backend.bytesWhenDefragmented()).isBetween(1L, 1_000L);
+        assertThat(call("maintenance/alarm", DISARM).fieldNames()).containsExactly("header");
+    }
+
+    @Test
+    void disarmingRightAfterACompactionWaitsForWhatThatFrees() throws Exception {
+        assertThat(callBeforeTheCleaning("maintenance/alarm", DISARM).fieldNames())
+                .containsExactly("header");
+    }
+
+    @Test
+    void defragmentingNeedsNoMajority() throws Exception {
+        backend.loseMajority();
+
+        assertThat(call("maintenance/defragment", "{}").fieldNames()).isEmpty();
+        assertThat(backend.bytesWhenDefragmented()).isNotNegative();
+    }
+
+    private static JsonObject callBeforeTheCleaning(String path, String body) throws Exception {
+        fill();
+        backend.put("key", "small");
+        call("kv/compaction", "{'revision':" + backend.revision() + "}");
+        assertThat(page("/health")).contains("NOSPACE");
+        return call(path, body);
+    }
+
+    @Test
     void aLargeKeyspaceIsNotFullWhileEveryRequestFits() throws Exception {
         for (int i = 0; i < 32; i++) {
             backend.put("key" + i, "x".repeat(1 << 20));

@@ -56,6 +56,7 @@ final class MemoryBackend implements Backend {
     private final AtomicInteger problemChecks = new AtomicInteger();
     private final AtomicBoolean failsNextRead = new AtomicBoolean();
     private final Set<Runnable> listeners = new CopyOnWriteArraySet<>();
+    private volatile long bytesWhenDefragmented = -1;
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Future<Void> answersWaitFor = Future.succeededFuture();
     private volatile boolean isTokenRemoved;
@@ -178,6 +179,30 @@ final class MemoryBackend implements Backend {
                     .setDbSizeQuota(quotaBytes)
                     .build();
         }
+    }
+
+    /** The cleaning takes a step after each call, as if a leader proposed them meanwhile. */
+    @Override
+    public boolean isCleaning() {
+        synchronized (keyspace) {
+            try {
+                boolean isCleaning = keyspace.needsCleaning();
+                clean();
+                return isCleaning;
+            } catch (IOException impossible) {
+                throw new UncheckedIOException(impossible);
+            }
+        }
+    }
+
+    @Override
+    public Future<Void> defragment() {
+        bytesWhenDefragmented = status().getDbSize();
+        return Future.succeededFuture();
+    }
+
+    long bytesWhenDefragmented() {
+        return bytesWhenDefragmented;
     }
 
     /** Sets the quota that the status shows. */

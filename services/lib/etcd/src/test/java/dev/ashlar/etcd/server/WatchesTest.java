@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -87,6 +89,44 @@ class WatchesTest {
 
     private static WatchResponse next(Stream stream) throws Exception {
         return WatchResponse.parseFrom(stream.next());
+    }
+
+    /** The deletion is one revision of several pages. */
+    @Test
+    void thousandsOfResumedWatchesEachGetTheirOwnEventsInOrder() throws Exception {
+        int watches = 2_000;
+        Stream stream = stream();
+        for (int i = 1; i <= watches; i++) {
+            backend.put("k/" + i, "x".repeat(1_000));
+        }
+        backend.run(DeleteRangeRequest.newBuilder()
+                .setKey(copyFromUtf8("k/"))
+                .setRangeEnd(copyFromUtf8("k0"))
+                .build());
+        backend.pauseReads();
+        for (int i = 1; i <= watches; i++) {
+            stream.send(create(WatchCreateRequest.newBuilder()
+                    .setKey(copyFromUtf8("k/" + i))
+                    .setWatchId(i)
+                    .setStartRevision(1)
+                    .setPrevKv(true)));
+        }
+        for (int i = 1; i <= watches; i++) {
+            assertThat(next(stream).getCreated()).isTrue();
+        }
+
+        backend.resumeReads();
+        stream.send(PROGRESS);
+
+        Map<Long, List<String>> received = new HashMap<>();
+        for (WatchResponse response = next(stream); response.getWatchId() > 0; response = next(stream)) {
+            List<String> own = received.computeIfAbsent(response.getWatchId(), id -> new ArrayList<>());
+            response.getEventsList()
+                    .forEach(event -> own.add(
+                            event.getType() + " " + event.getKv().getKey().toStringUtf8()));
+        }
+        assertThat(received).hasSize(watches).allSatisfy((id, own) -> assertThat(own)
+                .containsExactly("PUT k/" + id, "DELETE k/" + id));
     }
 
     // ---- Compaction

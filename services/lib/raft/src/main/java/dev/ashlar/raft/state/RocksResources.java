@@ -41,6 +41,7 @@ public final class RocksResources implements AutoCloseable {
 
     private final Options options;
     private final ExecutorService background;
+    private final Compactor compactor = new Compactor();
 
     /**
      * Limits for the databases of a process.
@@ -151,6 +152,10 @@ public final class RocksResources implements AutoCloseable {
         return background;
     }
 
+    Compactor compactor() {
+        return compactor;
+    }
+
     /** Used bytes of the cache, including memtables. Any thread. */
     public long cacheUsedBytes() {
         return cache.getUsage();
@@ -159,6 +164,7 @@ public final class RocksResources implements AutoCloseable {
     /** Waits for running background work. All state machines must be closed before. */
     @Override
     public void close() {
+        compactor.close();
         background.shutdown();
         try {
             if (!background.awaitTermination(CLOSE_WAIT_S, TimeUnit.SECONDS)) {

@@ -8,8 +8,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
+import org.rocksdb.PerfContext;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -48,6 +51,7 @@ public final class StateDatabase {
     private final StateDirectory directory;
     private final StateFormat format;
     private final LongConsumer openedAt;
+    private final Compactions compactions;
     private final DatabaseGuard guard = new DatabaseGuard();
     private final OpenViews views = new OpenViews(guard);
     private final Durability durability = new Durability();
@@ -77,6 +81,7 @@ public final class StateDatabase {
         this.directory = directory;
         this.format = format;
         this.openedAt = openedAt;
+        this.compactions = new Compactions(this, resources.compactor(), directory.live());
     }
 
     // ---- opening and closing
@@ -99,6 +104,7 @@ public final class StateDatabase {
         long stamp = guard.enterAlone();
         try {
             openLocked();
+            compactions.start();
         } finally {
             guard.leaveAlone(stamp);
         }
@@ -127,13 +133,19 @@ public final class StateDatabase {
         }
     }
 
-    /** Frees all resources after a failed start of the state machine. No other thread has seen the database yet. */
+    /** Frees all resources after a failed start of the state machine. */
     void abandon() {
-        if (db != null) {
-            db.close();
-            db = null;
+        compactions.stop();
+        long stamp = guard.enterAlone();
+        try {
+            if (db != null) {
+                db.close();
+                db = null;
+            }
+            freeOptions();
+        } finally {
+            guard.leaveAlone(stamp);
         }
-        freeOptions();
     }
 
     /** Whether the disk has enough space for the files that opening a database writes. */
@@ -183,6 +195,7 @@ public final class StateDatabase {
 
     /** Flushes and closes the database. Returns false if it was closed before. */
     boolean close() {
+        compactions.stop();
         long stamp = guard.enterAlone();
         try {
             if (db == null) {
@@ -227,6 +240,10 @@ public final class StateDatabase {
         if (guard.closing()) {
             throw new IOException("the state in " + directory.live() + " is being closed or replaced");
         }
+    }
+
+    boolean isClosing() {
+        return guard.closing();
     }
 
     private RocksDB opened() throws IOException {
@@ -293,14 +310,7 @@ public final class StateDatabase {
 
     /** Size of the files that hold the flushed data. */
     long fileBytes() throws IOException {
-        long stamp = guard.enter();
-        try {
-            return opened().getLongProperty("rocksdb.live-sst-files-size");
-        } catch (RocksDBException e) {
-            throw fault("read", e);
-        } finally {
-            guard.exit(stamp);
-        }
+        return callShort(rocks -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
     }
 
     /** Scans the written data. */
@@ -334,6 +344,39 @@ public final class StateDatabase {
         } finally {
             guard.exit(stamp);
         }
+    }
+
+    /**
+     * Scans a range for an event loop. The iterator ends early when one of its steps has skipped {@code skippedMax} tombstones and
+     * rows below them.
+     *
+     * @return false if the iterator ended early
+     */
+    public boolean walkBounded(byte[] low, byte[] high, long skippedMax, RocksStateMachine.Walk<?> walk)
+            throws IOException {
+        try {
+            var unused = walkLong(
+                    () -> walkRange(low, high, options -> options.setMaxSkippableInternalKeys(skippedMax), walk));
+            return true;
+        } catch (IOException e) {
+            if (e.getCause() instanceof RocksDBException cause && StateFaults.isIncomplete(cause)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** Counter of the tombstones that this thread skips from now on. Only a walk may call this. */
+    public LongSupplier countTombstones() throws IOException {
+        opened().setPerfLevel(PerfLevel.ENABLE_COUNT);
+        PerfContext counters = opened().getPerfContext();
+        long before = counters.getInternalDeleteSkippedCount();
+        return () -> counters.getInternalDeleteSkippedCount() - before;
+    }
+
+    /** A number that each write raises. A database that replaces this one has other numbers. */
+    public long sequence() throws IOException {
+        return callShort(RocksDB::getLatestSequenceNumber);
     }
 
     private interface Inside<T> {
@@ -473,6 +516,45 @@ public final class StateDatabase {
             return origin;
         } catch (RocksDBException e) {
             throw fault("snapshot", e);
+        } finally {
+            guard.exitLong(stamp);
+        }
+    }
+
+    // ---- compactions
+
+    public Compactions compactions() {
+        return compactions;
+    }
+
+    interface Call<T> {
+        T on(RocksDB db) throws RocksDBException;
+    }
+
+    interface Work {
+        void on(RocksDB db) throws IOException, RocksDBException;
+    }
+
+    /** Makes a short read inside the guard. */
+    <T> T callShort(Call<T> call) throws IOException {
+        long stamp = guard.enter();
+        try {
+            return call.on(opened());
+        } catch (RocksDBException e) {
+            throw fault("read", e);
+        } finally {
+            guard.exit(stamp);
+        }
+    }
+
+    /** Runs work inside the guard, which must end soon after {@link #isClosing} turns true. */
+    void runLong(String what, Work work) throws IOException {
+        long stamp = guard.enterLong();
+        try {
+            checkNotClosing();
+            work.on(opened());
+        } catch (RocksDBException e) {
+            throw fault(what, e);
         } finally {
             guard.exitLong(stamp);
         }

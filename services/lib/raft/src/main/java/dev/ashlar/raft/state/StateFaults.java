@@ -78,6 +78,11 @@ final class StateFaults {
                         && (state.contains("No such file") || state.contains("Input/output error")));
     }
 
+    /** Whether a call has ended early because its options said so. */
+    static boolean isIncomplete(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+    }
+
     private static String advice(Path directory, RocksDBException e) {
         String text = describe(e);
         // "block checksum mismatch" contains "lock", too.

@@ -1,0 +1,222 @@
+package dev.ashlar.raft.state;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+/**
+ * Manual compactions of one database, which remove deleted rows and their tombstones from its files. RocksDB compacts only when
+ * enough new bytes arrive, and a deletion writes almost none. A compaction changes no row, so each replica decides alone.
+ *
+ * <p>Thread-safe.
+ */
+public final class Compactions {
+    private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
+
+    private static final long GARBAGE_BYTES_MIN = 64 << 20;
+    private static final int GARBAGE_SHARE = 4;
+    private static final long TOMBSTONES_MIN = 10_000;
+    private static final long GARBAGE_CHECK_MS = 10_000;
+    private static final long CANCEL_CHECK_MS = 20;
+
+    /** A compaction writes its new files before it deletes the old ones. It may use half of the free space, if there is this much. */
+    private static final long FREE_BYTES_MIN = 64 << 20;
+
+    /** Waiting compactions from which scans request no further ones. A later scan repeats its request. */
+    private static final int WAITING_MAX = 16;
+
+    /** The first byte of a row is its type, which is a letter. */
+    private static final byte[] FIRST = {0};
+
+    private static final byte[] LAST = {(byte) 0xff};
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Request(byte[] low, byte[] high, CompletableFuture<Void> done) {
+        boolean covers(byte[] from, byte[] to) {
+            return Arrays.compareUnsigned(low, from) <= 0 && Arrays.compareUnsigned(to, high) <= 0;
+        }
+    }
+
+    private final StateDatabase database;
+    private final Compactor compactor;
+    private final Path directory;
+
+    // Guarded by this.
+    private final Deque<Request> waiting = new ArrayDeque<>();
+    private Optional<Request> running = Optional.empty();
+    private Optional<ScheduledFuture<?>> checks = Optional.empty();
+    private boolean isCheckWaiting;
+
+    /** Belongs to the compactor's thread. */
+    private long nextWarningNanos = System.nanoTime();
+
+    Compactions(StateDatabase database, Compactor compactor, Path directory) {
+        this.database = database;
+        this.compactor = compactor;
+        this.directory = directory;
+    }
+
+    /** Whether enough of some data is deleted to pay for rewriting the rest. */
+    public static boolean isWorthwhile(long deletedBytes, long totalBytes) {
+        return deletedBytes >= GARBAGE_BYTES_MIN && deletedBytes >= totalBytes / GARBAGE_SHARE;
+    }
+
+    synchronized void start() {
+        checks = Optional.of(compactor.every(GARBAGE_CHECK_MS, this::requestCheck));
+    }
+
+    synchronized void stop() {
+        checks.ifPresent(timer -> timer.cancel(false));
+        checks = Optional.empty();
+    }
+
+    /** Compacts a range in the background, with everything that was deleted before this call. Failures are logged. */
+    public synchronized CompletableFuture<Void> request(byte[] low, byte[] high) {
+        if (checks.isEmpty()) {
+            return CompletableFuture.failedFuture(new IOException("the state in " + directory + " is closed"));
+        }
+        for (Request request : waiting) {
+            if (request.covers(low, high)) {
+                return request.done();
+            }
+        }
+        Request request = new Request(low, high, new CompletableFuture<>());
+        waiting.add(request);
+        compactor.execute(this::runNext);
+        return request.done();
+    }
+
+    /** Takes what a scan has met in a range, and compacts the range if that was mostly tombstones. */
+    public void scanned(byte[] low, byte[] high, long rows, long tombstones) {
+        if (tombstones >= TOMBSTONES_MIN && tombstones >= rows) {
+            suggest(low, high);
+        }
+    }
+
+    /** Compacts a range that slows scans, unless that is in progress or many compactions wait. */
+    public synchronized void suggest(byte[] low, byte[] high) {
+        if (waiting.size() < WAITING_MAX
+                && running.filter(request -> request.covers(low, high)).isEmpty()) {
+            var unused = request(low, high);
+        }
+    }
+
+    /** Has the whole database compacted if its statistics show much garbage: of any kind, and also from before a restart. */
+    synchronized void requestCheck() {
+        if (!isCheckWaiting) {
+            isCheckWaiting = true;
+            compactor.execute(this::check);
+        }
+    }
+
+    private void check() {
+        synchronized (this) {
+            isCheckWaiting = false;
+            if (!waiting.isEmpty()) {
+                return;
+            }
+        }
+        try {
+            if (database.callShort(Compactions::hasMuchGarbage)) {
+                suggest(FIRST, LAST);
+            }
+        } catch (IOException closed) {
+            LOG.debug("cannot read the statistics of {}: {}", directory, closed.getMessage());
+        }
+    }
+
+    /** Assumes that each tombstone hides a row of the average size. */
+    private static boolean hasMuchGarbage(RocksDB db) throws RocksDBException {
+        long bytes = db.getLongProperty("rocksdb.live-sst-files-size");
+        if (bytes < GARBAGE_BYTES_MIN) {
+            return false;
+        }
+        Map<String, String> files = db.getMapProperty("rocksdb.aggregated-table-properties");
+        long tombstones =
+                Long.parseLong(files.get("num_deletions")) + db.getLongProperty("rocksdb.num-deletes-active-mem-table");
+        long entries =
+                Long.parseLong(files.get("num_entries")) + db.getLongProperty("rocksdb.num-entries-active-mem-table");
+        double share = (double) tombstones / Math.max(1, entries - tombstones);
+        return isWorthwhile((long) (share * bytes), bytes);
+    }
+
+    private void runNext() {
+        Request request;
+        synchronized (this) {
+            request = waiting.remove();
+            running = Optional.of(request);
+        }
+        try {
+            database.runLong("compact", db -> compact(db, request));
+            request.done().complete(null);
+        } catch (IOException | RuntimeException e) {
+            warn(e);
+            request.done().completeExceptionally(e);
+        } finally {
+            synchronized (this) {
+                running = Optional.empty();
+            }
+        }
+    }
+
+    /** Scans repeat their requests, so a lasting failure is logged once a minute. */
+    private void warn(Exception failure) {
+        if (System.nanoTime() - nextWarningNanos >= 0) {
+            nextWarningNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+            LOG.warn("deleted rows stay in {} until a later compaction: {}", directory, failure.getMessage());
+        }
+    }
+
+    private void compact(RocksDB db, Request request) throws IOException, RocksDBException {
+        File disk = directory.toFile();
+        long freeBytes = disk.getUsableSpace();
+        if (freeBytes < FREE_BYTES_MIN) {
+            throw new IOException("less than " + (FREE_BYTES_MIN >> 20) + " MiB of disk space are free");
+        }
+        CompactRangeOptions options = new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+                // Creates the flag that RocksDB polls.
+                .setCanceled(false);
+        ScheduledFuture<?> watchdog = compactor.every(CANCEL_CHECK_MS, () -> {
+            if (database.isClosing() || disk.getUsableSpace() < freeBytes / 2) {
+                synchronized (options) {
+                    if (options.isOwningHandle()) {
+                        options.setCanceled(true);
+                    }
+                }
+            }
+        });
+        try {
+            db.compactRange(null, request.low(), request.high(), options);
+        } catch (RocksDBException e) {
+            if (StateFaults.isIncomplete(e)) {
+                throw new IOException(
+                        database.isClosing()
+                                ? "the state is being closed or replaced"
+                                : "the compaction needs over half of the free disk space",
+                        e);
+            }
+            throw e;
+        } finally {
+            watchdog.cancel(false);
+            synchronized (options) {
+                options.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.ashlar.raft.state;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class CompactionsTest {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    @Test
+    void rowsThatWereDeletedBeforeARestartLeaveTheDisk() throws Exception {
+        try (StateFixture fixture = new StateFixture()) {
+            try (Register register = fixture.open("state")) {
+                fill(register, 1_500);
+                compact(register).get();
+                StateFixture.turn(
+                        register,
+                        1_501,
+                        IntStream.rangeClosed(2, 1_500).mapToObj(i -> i + "=").toArray(String[]::new));
+            }
+            try (Register register = fixture.open("state")) {
+                register.database().compactions().requestCheck();
+
+                await(() -> register.fileBytes() < 1 << 20);
+                assertThat(register.raw("1")).isPresent();
+            }
+        }
+    }
+
+    @Test
+    void aSnapshotThatIsAboutToBeInstalledCancelsACompaction(@TempDir Path directory) throws Exception {
+        // At this rate the compaction takes seconds, first for its flush and then for itself.
+        try (RocksResources slow = new RocksResources(new RocksResources.Budget(8 << 20, 64 << 20, 1, 1 << 20));
+                Register register = new Register(slow, directory.resolve("state"))) {
+            fill(register, 60);
+            CompletableFuture<Void> compaction = compact(register);
+            await(() -> register.database().callShort(db -> db.getLongProperty("rocksdb.num-entries-active-mem-table"))
+                    == 0);
+
+            await(register::isReadyToInstall);
+
+            assertThatThrownBy(compaction::get).hasMessageContaining("the state is being closed or replaced");
+            StateFixture.turn(register, 61, "a=x");
+            assertThat(register.value("a")).isEqualTo("x");
+        }
+    }
+
+    @Test
+    void afterABurstCompactionsGetATenthOfTheTime() {
+        long longAgo = -1_000 * SECOND;
+
+        assertThat(Compactor.next(longAgo, 0, 5 * SECOND)).isNegative();
+        assertThat(Compactor.next(longAgo, 0, 15 * SECOND)).isEqualTo(50 * SECOND);
+        assertThat(Compactor.next(0, 0, SECOND)).isEqualTo(10 * SECOND);
+    }
+
+    private static CompletableFuture<Void> compact(Register register) {
+        return register.database().compactions().request(Register.bytes("a"), Register.bytes("z"));
+    }
+
+    /** Writes rows of 50,000 bytes that LZ4 cannot compress. */
+    private static void fill(Register register, int rows) throws IOException {
+        byte[] bytes = new byte[37_500];
+        new Random(1).nextBytes(bytes);
+        String value = Base64.getEncoder().encodeToString(bytes);
+        for (int i = 1; i <= rows; i++) {
+            StateFixture.turn(register, i, i + "=" + value);
+        }
+    }
+
+    private static void await(Callable<Boolean> condition) throws Exception {
+        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (!condition.call()) {
+            assertThat(deadlineNanos - System.nanoTime())
+                    .as("time left for the compaction")
+                    .isPositive();
+            Thread.sleep(20);
+        }
+    }
+}
