@@ -158,6 +158,12 @@ public final class Limits {
      */
     public static final int ENTRY_ROWS_MAX = 2_048;
 
+    /**
+     * Memory for the rows of one Raft log entry that depend on stored data, in bytes; an entry ends with the command that
+     * reaches it. A command that needs more by itself is alone in its entry.
+     */
+    public static final long ENTRY_MEMORY_BYTES_MAX = 16 << 20;
+
     /** Commands of one shard that wait to be proposed. Beyond it: {@code too_many_requests}. */
     public static final int SHARD_QUEUE_COMMANDS_MAX = 8_192;
 

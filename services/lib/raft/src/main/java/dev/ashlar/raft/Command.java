@@ -22,11 +22,26 @@ public interface Command {
     }
 
     /**
-     * Approximate number of rows that applying this command reads or changes. All shards of a process wait while an
-     * entry is applied, so {@code Limits.ENTRY_ROWS_MAX} bounds the rows of all commands of an entry together.
+     * Approximate number of rows that applying this command reads or changes. Later entries wait while an entry is
+     * applied, so {@code Limits.ENTRY_ROWS_MAX} bounds the rows of all its commands together. A command over a range of
+     * unknown size reports that limit.
      */
     default int rows() {
         return 1;
+    }
+
+    /** The tenant whose share of the log this command uses: in a store, the number of its keyspace. */
+    default int tenant() {
+        return 0;
+    }
+
+    default Priority priority() {
+        return Priority.NORMAL;
+    }
+
+    /** The time that applying this command took, once its entry is visible; 0 if it was not measured. */
+    default long appliedNanos() {
+        return 0;
     }
 
     /**
@@ -35,11 +50,20 @@ public interface Command {
      */
     void failed(Failure failure);
 
+    /** Which queued commands a command overtakes. */
+    enum Priority {
+        /** All others, of all tenants. The command must be cheap, and must not change what others cost. */
+        KEEP_ALIVE,
+        /** The normal commands of its own tenant. */
+        EXPIRY,
+        NORMAL
+    }
+
     /** Why a command was not applied. */
     enum Failure {
         /** This replica does not lead the group; nothing was appended. */
         NOT_LEADER,
-        /** The queue of the group is full; nothing was appended. */
+        /** The queue of the group is full, or the command has waited too long in it; nothing was appended. */
         OVERLOADED,
         /** The log cannot take more (disk full); nothing was appended. */
         DISK_FULL,

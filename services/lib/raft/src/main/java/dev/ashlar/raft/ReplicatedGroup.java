@@ -5,7 +5,8 @@ import java.util.concurrent.CompletableFuture;
 /** One replica of a Raft group. All methods may be called from any thread and return at once. */
 public interface ReplicatedGroup {
     /**
-     * Submits a command for replication. Commands of one thread are applied in the order of submission. Commands that
+     * Submits a command for replication. Commands of one thread, tenant and priority are applied in the order of
+     * submission. Commands that
      * arrive while entries are in flight are batched into the next entry (≤ {@code Limits.BATCH_COMMANDS_MAX} commands,
      * ≤ {@code Limits.BATCH_BYTES_MAX} bytes).
      */

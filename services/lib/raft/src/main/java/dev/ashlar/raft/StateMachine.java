@@ -24,6 +24,11 @@ public interface StateMachine extends AutoCloseable {
      */
     void apply(LogEntry entry) throws IOException;
 
+    /** The costs of commands on this state. */
+    default CommandCosts costs() {
+        return CommandCosts.DECLARED;
+    }
+
     /** Moves the applied index past an entry of the engine itself, which has no effect on the state. */
     void advance(long index);
 

@@ -82,8 +82,8 @@ class LocalWrites {
         Context context = vertx.getOrCreateContext();
         long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));
         replica.group()
-                .submit(KeyspaceSubmission.of(
-                        replica.kv(), command.setStampMs(replica.nowMs()).build(), new KeyspaceSubmission.Callback() {
+                .submit(new KeyspaceSubmission(
+                        command.setStampMs(replica.nowMs()).build(), new KeyspaceSubmission.Callback() {
                             @Override
                             public void applied(Applied applied) {
                                 context.runOnContext(now -> answer.tryComplete(applied));

@@ -4,11 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
 
 import org.jboss.logging.Logger;
 
@@ -40,6 +43,10 @@ import dev.ashlar.raft.state.TurnBatch;
 public abstract class KeyspaceStateMachine extends RocksStateMachine implements KeyspaceReader {
     private static final Logger LOG = Logger.getLogger(KeyspaceStateMachine.class);
 
+    private static final List<String> KINDS = Stream.of(KeyspaceCommand.RequestCase.values())
+            .map(kind -> kind.name().toLowerCase(Locale.ROOT))
+            .toList();
+
     /** Changes of this turn, over the written rows. */
     private final Overlay turn;
 
@@ -51,6 +58,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private final FreedSpace freed = new FreedSpace(number -> {
         var unused = defragment(number);
     });
+    private final EntryTimer timer = new EntryTimer(visible.applyTimes());
 
     /** Numbers of the keyspaces that were changed in this turn. */
     private final Set<Integer> changed = new HashSet<>();
@@ -103,7 +111,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** Must be called before the commands of each entry. */
     protected final void beginKeyspaceEntry() {
+        timer.beginEntry();
         keyspaces.ifPresent(Keyspaces::beginEntry);
+    }
+
+    protected final EntryTimer timer() {
+        return timer;
     }
 
     protected static boolean isForKeyspace(byte[] command) {
@@ -131,6 +144,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
                 tellAfterWrite(submission, () -> submission.callback().refused(refused));
             }
         }
+        long nanos = timer.endCommand(
+                KeyspaceSubmission.tenant(command),
+                KINDS.get(command.getRequestCase().ordinal()));
+        if (submission != null) {
+            submission.took(nanos);
+        }
     }
 
     /** Applies a command at the shard's time, or throws an {@link EtcdException}. */
@@ -143,12 +162,14 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
 
     /** Must be called before a turn is written. */
     protected final void keyspacesToBeWritten() {
+        timer.beginWrite();
 
         isWriting = true;
     }
 
     /** Must be called when a turn was written. */
     protected final void keyspacesWritten() {
+        timer.endWrite();
         turn.clear();
         keyspaces.ifPresent(all -> visible.written(all, changed, appliedIndex()));
         keyspaces.ifPresent(all -> freed.written(all, changed));

@@ -10,6 +10,7 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.raft.Command;
 
 /**
@@ -22,7 +23,6 @@ public final class KeyspaceSubmission implements Command {
 
     private static final byte KIND = 'K';
     private static final int RECURSION_MAX = 1_000;
-    private static final int FEW_KEYS = 32;
 
     /** Receiver of the outcome. The calls come from the engine thread or the submitter's, and must return at once. */
     public interface Callback {
@@ -34,35 +34,13 @@ public final class KeyspaceSubmission implements Command {
     }
 
     private final KeyspaceCommand command;
-    private final boolean hasFewKeys;
+
     private final byte[] bytes;
     private final Callback callback;
+    private long appliedNanos;
 
     public KeyspaceSubmission(KeyspaceCommand command, Callback callback) {
-        this(command, false, callback);
-    }
 
-    /**
-     * Creates the submission of a leader. It looks whether a lease that ends has few keys: such ends share entries of the log,
-     * while any other has an entry to itself.
-     */
-    public static KeyspaceSubmission of(KeyspaceReader state, KeyspaceCommand command, Callback callback) {
-        if (!command.hasLeaseRevoke() && !command.hasLeaseExpiry()) {
-            return new KeyspaceSubmission(command, callback);
-        }
-        long lease = command.hasLeaseRevoke()
-                ? command.getLeaseRevoke().getID()
-                : command.getLeaseExpiry().getLease();
-        try {
-            int keys = state.readKeyspace(command.getKeyspace(), keyspace -> keyspace.leasedKeys(lease, FEW_KEYS));
-            return new KeyspaceSubmission(command, keys < FEW_KEYS, callback);
-        } catch (IOException unreadable) {
-            return new KeyspaceSubmission(command, callback);
-        }
-    }
-
-    private KeyspaceSubmission(KeyspaceCommand command, boolean hasFewKeys, Callback callback) {
-        this.hasFewKeys = hasFewKeys;
         this.command = command;
         this.callback = callback;
         byte[] encoded = command.toByteArray();
@@ -83,11 +61,11 @@ public final class KeyspaceSubmission implements Command {
         return KeyspaceCommand.parseFrom(in);
     }
 
-    KeyspaceCommand command() {
+    public KeyspaceCommand command() {
         return command;
     }
 
-    Callback callback() {
+    public Callback callback() {
         return callback;
     }
 
@@ -97,28 +75,62 @@ public final class KeyspaceSubmission implements Command {
     }
 
     @Override
+    public int tenant() {
+        return tenant(command);
+    }
+
+    /** A key table that is not listed uses the share of {@code default}. */
+    static int tenant(KeyspaceCommand command) {
+        return Math.max(Keyspaces.DEFAULT, command.getKeyspace());
+    }
+
+    /** An expiry names the deadline that it saw, so a keep-alive that overtakes it cancels it. */
+    @Override
+    public Priority priority() {
+        return switch (command.getRequestCase()) {
+            case LEASE_KEEP_ALIVE -> Priority.KEEP_ALIVE;
+            case LEASE_EXPIRY, CLEANING -> Priority.EXPIRY;
+            default -> Priority.NORMAL;
+        };
+    }
+
+    void took(long nanos) {
+        appliedNanos = nanos;
+    }
+
+    @Override
+    public long appliedNanos() {
+        return appliedNanos;
+    }
+
+    @Override
     public int rows() {
         return switch (command.getRequestCase()) {
             case TXN -> rows(command.getTxn());
             case DELETE_RANGE -> command.getDeleteRange().getRangeEnd().isEmpty() ? 1 : Limits.ENTRY_ROWS_MAX;
-            case LEASE_REVOKE, LEASE_EXPIRY -> hasFewKeys ? FEW_KEYS : Limits.ENTRY_ROWS_MAX;
-            // The list of the keyspaces is one row, but a long one.
-            case CLEANING, CREATION, DELETION, JOINING, MIGRATION -> Limits.ENTRY_ROWS_MAX;
-            case RESTORATION ->
-                command.getRestoration().hasCopy()
-                        ? Limits.ENTRY_ROWS_MAX
-                        : command.getRestoration().getRowsCount();
+
+            // The list of the keyspaces is one row, but a long one, and so are the users of a keyspace.
+            case LEASE_REVOKE,
+                    LEASE_EXPIRY,
+                    CLEANING,
+                    CREATION,
+                    DELETION,
+                    JOINING,
+                    MIGRATION,
+                    RESTORATION,
+                    AUTH_CHANGE -> Limits.ENTRY_ROWS_MAX;
             default -> 1;
         };
     }
 
-    /** The number of steps, or as many as an entry may have when one of them is for a range. */
+    /** The number of steps, or as many as an entry may have when one of them is for a range or a revision. */
     public static int rows(TxnRequest txn) {
         boolean hasRange = txn.getCompareList().stream()
                         .anyMatch(compare -> !compare.getRangeEnd().isEmpty())
                 || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
                         .anyMatch(step -> step.hasRequestTxn()
                                 || !step.getRequestRange().getRangeEnd().isEmpty()
+                                || step.getRequestRange().getRevision() > 0
                                 || !step.getRequestDeleteRange().getRangeEnd().isEmpty());
         return hasRange
                 ? Limits.ENTRY_ROWS_MAX

@@ -10,6 +10,7 @@ import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.etcd.state.Keyspaces;
 
 /**
  * The keys that a command or a read of the HTTP API is for: the key table of the shard, or one of the keyspaces of shard 0.
@@ -22,6 +23,11 @@ public record KeyspaceRef(int number, boolean hasToken) {
 
     public boolean isKeyTable() {
         return number < 0;
+    }
+
+    /** The keyspace whose share of a store the command uses. The key table has that of {@code default}. */
+    int tenant() {
+        return isKeyTable() ? Keyspaces.DEFAULT : number;
     }
 
     /** Throws {@code invalid_argument} for a command that needs the key table. */

@@ -16,11 +16,13 @@ import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.DeletionSize;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Retention;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.Command;
+import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.StateChecksum;
@@ -66,6 +68,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         }
     }
 
+    private final ShardCosts costs = new ShardCosts(this, DeletionSize.bytesMax());
     private final OlderFormats older;
     private final Windows windows;
     private final IdempotencyWindow idempotency;
@@ -109,6 +112,11 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         return new KvStateMachine(resources, cache, older, directory, Windows.DEFAULT);
     }
 
+    @Override
+    public CommandCosts costs() {
+        return costs;
+    }
+
     // ---- Applying entries
 
     @Override
@@ -148,6 +156,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
             Command origin = submittedHere ? entry.origins().get(i) : null;
             if (origin instanceof KvSubmission submission) {
                 KvResult result = apply(submission.envelope());
+                submission.took(endCommand(submission.envelope()));
                 tellAfterWrite(submission, () -> submission.applied(result));
             } else if (VerifyCommand.is(entry.commands().get(i))) {
                 viewAfterEntry(view -> keepForVerification(entry.index(), view));
@@ -158,11 +167,20 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
                         KvCommandCodec.decode(entry.commands().get(i));
                 if (envelope.isPresent()) {
                     apply(envelope.get());
+                    endCommand(envelope.get());
                 }
                 // A command that this version does not know changes nothing, and no request waits for it here.
             }
         }
         countersChanged |= history.endOfEntry(counters, batch());
+    }
+
+    /** Returns the time that a command took. */
+    private long endCommand(KvEnvelope envelope) {
+        KvCommand command = envelope.command();
+        boolean isRange = command instanceof KvCommand.DeleteRange || command instanceof KvCommand.DeleteKeys;
+        String kind = isRange ? "http_delete_range" : command instanceof KvCommand.Txn ? "http_txn" : "http_write";
+        return timer().endCommand(envelope.keyspace().tenant(), kind);
     }
 
     /**

@@ -14,6 +14,7 @@ public final class KvSubmission implements Command {
     private final KvEnvelope envelope;
     private final byte[] bytes;
     private final KvCallback callback;
+    private long appliedNanos;
 
     KvSubmission(KvEnvelope envelope, KvCallback callback) {
         this.envelope = envelope;
@@ -91,6 +92,28 @@ public final class KvSubmission implements Command {
     @Override
     public byte[] bytes() {
         return bytes;
+    }
+
+    @Override
+    public int tenant() {
+        return envelope.keyspace().tenant();
+    }
+
+    /** Locks are the leases of this API. A release has the same priority, so that the two keep their order. */
+    @Override
+    public Priority priority() {
+        return command() instanceof KvCommand.Lock || command() instanceof KvCommand.Unlock
+                ? Priority.KEEP_ALIVE
+                : Priority.NORMAL;
+    }
+
+    void took(long nanos) {
+        appliedNanos = nanos;
+    }
+
+    @Override
+    public long appliedNanos() {
+        return appliedNanos;
     }
 
     @Override

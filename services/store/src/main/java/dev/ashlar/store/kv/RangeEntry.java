@@ -85,6 +85,11 @@ public final class RangeEntry implements Command {
     }
 
     @Override
+    public int tenant() {
+        return parts.getFirst().tenant();
+    }
+
+    @Override
     public int rows() {
         return found.keys().size();
     }

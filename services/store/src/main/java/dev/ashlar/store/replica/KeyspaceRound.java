@@ -6,6 +6,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 import org.jboss.logging.Logger;
 
@@ -41,32 +44,48 @@ final class KeyspaceRound {
     private final Replicas replicas;
     private final Map<Integer, Look> looks = new HashMap<>();
     private final OldRevisions old = new OldRevisions();
+    /** The proposals of each keyspace that have no result yet. No keyspace waits for those of another. */
+    private final Map<Integer, RoundResults> pending = new HashMap<>();
+
+    private final Semaphore completions = new Semaphore(0);
+
     private long wholeSearchMs;
 
     KeyspaceRound(Replicas replicas) {
         this.replicas = replicas;
     }
 
-    /** Proposes what is due, and waits for the result. Returns whether more may be due. */
+    /** Proposes what is due, and waits until one keyspace has its results. Returns whether more may be due. */
     boolean proposeDue() {
         Replica replica = replicas.of(Replicas.KEYSPACES);
         if (replica == null || replicas.format() < KeyspaceSubmission.FORMAT || !ExpiryLoop.knowsItsTime(replica)) {
+            pending.clear();
             return false;
         }
         try {
-            List<KeyspaceCommand.Builder> due = due(replica);
-            RoundResults results = new RoundResults(due.size());
-            for (KeyspaceCommand.Builder command : due) {
-                replica.group()
-                        .submit(KeyspaceSubmission.of(
-                                replica.kv(),
-                                command.setStampMs(replica.nowMs()).build(),
-                                results));
-            }
-            return results.allApplied() && !due.isEmpty();
+            completions.drainPermits();
+            pending.values().removeIf(RoundResults::isComplete);
+            due(replica).stream()
+                    .filter(command -> !pending.containsKey(command.getKeyspace()))
+                    .collect(Collectors.groupingBy(KeyspaceCommand.Builder::getKeyspace))
+                    .forEach((number, commands) -> propose(replica, number, commands));
+            return !pending.isEmpty() && completions.tryAcquire(RoundResults.WAIT_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            return false;
         } catch (IOException | RuntimeException unreadable) {
             LOG.warnf("keyspace maintenance failed, will retry: %s", unreadable.getMessage());
             return false;
+        }
+    }
+
+    private void propose(Replica replica, int number, List<KeyspaceCommand.Builder> commands) {
+        RoundResults results = new RoundResults(commands.size(), completions::release);
+        pending.put(number, results);
+        for (KeyspaceCommand.Builder command : commands) {
+            replica.group()
+                    .submit(new KeyspaceSubmission(
+                            command.setStampMs(replica.nowMs()).build(), results));
         }
     }
 
@@ -94,7 +113,7 @@ final class KeyspaceRound {
         long oldRevision = keyspaces
                 .get(Keyspaces.DEFAULT)
                 .filter(seen -> seen.isJoined() && !replica.kv().keyTable().exists())
-                .map(seen -> old.due(seen, isCleaning, nowMs))
+                .map(seen -> old.due(seen, isCleaning || pending.containsKey(Keyspaces.DEFAULT), nowMs))
                 .orElse(0L);
         if (oldRevision > 0) {
             due.add(KeyspaceCommand.newBuilder()

@@ -12,35 +12,53 @@ import dev.ashlar.store.kv.KvResult;
 
 /** Results of the proposals of one round. */
 public final class RoundResults implements KvCallback, KeyspaceSubmission.Callback {
-    private static final long WAIT_MS = 500;
+    static final long WAIT_MS = 500;
 
     private final CountDownLatch missing;
+    private final Runnable onSuccess;
     private volatile boolean anyFailed;
 
     public RoundResults(int count) {
-        missing = new CountDownLatch(count);
+        this(count, () -> {});
+    }
+
+    /** @param onSuccess runs when all proposals were applied */
+    RoundResults(int count, Runnable onSuccess) {
+        this.missing = new CountDownLatch(count);
+        this.onSuccess = onSuccess;
+    }
+
+    private void count() {
+        missing.countDown();
+        if (isComplete() && !anyFailed) {
+            onSuccess.run();
+        }
+    }
+
+    boolean isComplete() {
+        return missing.getCount() == 0;
     }
 
     @Override
     public void applied(KvResult result) {
-        missing.countDown();
+        count();
     }
 
     @Override
     public void applied(Applied answer) {
-        missing.countDown();
+        count();
     }
 
     @Override
     public void refused(EtcdException error) {
         anyFailed = true;
-        missing.countDown();
+        count();
     }
 
     @Override
     public void failed(Command.Failure failure) {
         anyFailed = true;
-        missing.countDown();
+        count();
     }
 
     /** Waits for all results, but not for long if the shard makes no progress. */

@@ -29,6 +29,7 @@ import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.state.ChangeQuery;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -185,13 +186,18 @@ class JoinedKeysTest {
         KeyspaceCommand revoke = command()
                 .setLeaseRevoke(LeaseRevokeRequest.newBuilder().setID(7))
                 .build();
-        assertThat(KeyspaceSubmission.of(kv.shard, revoke, null).rows()).isLessThan(Limits.ENTRY_ROWS_MAX / 10);
+        assertThat(measuredRows(revoke)).isLessThan(Limits.ENTRY_ROWS_MAX / 10);
 
-        for (int i = 0; i < 100; i++) {
+        for (int i = 1; i < Limits.ENTRY_ROWS_MAX; i++) {
             etcd(command().setPut(etcdPut("key-" + i, "value").setLease(7)));
         }
 
-        assertThat(KeyspaceSubmission.of(kv.shard, revoke, null).rows()).isEqualTo(Limits.ENTRY_ROWS_MAX);
+        assertThat(measuredRows(revoke)).isEqualTo(Limits.ENTRY_ROWS_MAX);
+    }
+
+    private int measuredRows(KeyspaceCommand command) {
+        var costs = kv.shard.costs().measure(List.of(new KeyspaceSubmission(command, null)), false);
+        return ((CommandCosts.Work) costs.join().getFirst()).rows();
     }
 
     @Test

@@ -90,7 +90,8 @@ public enum EtcdError {
             "ashlar: the response would be too large; nothing was changed. Ask for fewer keys with a limit"),
     TOO_MANY_KEYS(
             Code.RESOURCE_EXHAUSTED,
-            "ashlar: one request may read or delete at most 50000 keys; nothing was changed. Use smaller ranges"),
+            "ashlar: one request may read or delete at most 50000 keys, and delete keys whose names take at most a"
+                    + " twelfth of a store's heap; nothing was changed. Use smaller ranges"),
     MESSAGE_TOO_LARGE(
             Code.RESOURCE_EXHAUSTED, "grpc: received message larger than max (2097152 bytes); nothing was changed"),
     SNAPSHOT_BROKEN(Code.UNAVAILABLE, "ashlar: the snapshot was aborted and is not usable; request another one"),

@@ -2,11 +2,13 @@ package dev.ashlar.etcd.state;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
 
@@ -59,11 +61,18 @@ public final class EtcdTxn {
     public static TxnResponse run(Keyspace keyspace, Versions versions, Writes revision, TxnRequest txn)
             throws IOException {
         EtcdTxn run = new EtcdTxn(keyspace, versions, revision);
-        run.choose(txn);
+        run.choose(txn, step -> {});
         return run.execute(txn);
     }
 
-    private void choose(TxnRequest txn) throws IOException {
+    /** The steps that a transaction would run, those of nested transactions included. */
+    static List<RequestOp> chosenSteps(Keyspace keyspace, TxnRequest txn) throws IOException {
+        List<RequestOp> steps = new ArrayList<>();
+        new EtcdTxn(keyspace, keyspace.versions, new Revision(keyspace, Sequencer.NONE)).choose(txn, steps::add);
+        return steps;
+    }
+
+    private void choose(TxnRequest txn, Consumer<RequestOp> chosen) throws IOException {
         boolean holds = true;
         for (Compare compare : txn.getCompareList()) {
             holds = holds && holds(compare);
@@ -71,7 +80,9 @@ public final class EtcdTxn {
         branches.add(holds);
         for (RequestOp step : steps(txn, holds)) {
             if (step.hasRequestTxn()) {
-                choose(step.getRequestTxn());
+                choose(step.getRequestTxn(), chosen);
+            } else {
+                chosen.accept(step);
             }
         }
     }

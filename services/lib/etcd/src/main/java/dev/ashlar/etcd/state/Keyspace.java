@@ -232,11 +232,6 @@ public class Keyspace {
         return answered(answer.build());
     }
 
-    /** Number of the keys of a lease, counted up to a limit. */
-    public int leasedKeys(long lease, int max) throws IOException {
-        return leases.keys(lease, max).size();
-    }
-
     public Applied leases() throws IOException {
         LeaseLeasesResponse.Builder answer = LeaseLeasesResponse.newBuilder();
         leases.forEach(lease -> {

@@ -88,7 +88,7 @@ class EtcdCopyTest {
                 .isEqualTo(changes(etcd, base + 1, true).events());
         assertThat(changes(copy, base, false).compacted()).isEqualTo(base + 1);
         assertThatThrownBy(() -> keys(copy, base - 1)).hasMessageContaining("compacted");
-        assertThat(copy.leasedKeys(LEASE, 99)).isEqualTo(etcd.leasedKeys(LEASE, 99));
+        assertThat(copy.leases.keys(LEASE, 99)).isEqualTo(etcd.leases.keys(LEASE, 99));
         assertThat(compactedBytes(copy)).isEqualTo(compactedBytes(etcd));
     }
 

@@ -86,6 +86,11 @@ final class Leadership {
         newTermApplied = term;
     }
 
+    /** Whether this leader has applied all entries of earlier terms. */
+    boolean isCaughtUp() {
+        return newTermApplied == node.state().term();
+    }
+
     /** Extends the lease of a leader as far as the responses allow. Called at the end of a turn. */
     void extendLease(long nowNanos) {
         RaftState raft = node.state();

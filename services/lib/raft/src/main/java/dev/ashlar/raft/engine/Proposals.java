@@ -1,8 +1,10 @@
 package dev.ashlar.raft.engine;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import dev.ashlar.raft.Command;
+import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.wire.Operation;
 
 /**
@@ -24,49 +26,58 @@ final class Proposals {
     private final Engine engine;
     private final Replicator replicator;
     private final Runnable proposeLater;
-    private final CommandQueue queue = new CommandQueue();
-    private int inFlight;
+    private final CommandQueue queue;
+
+    /** Whether the engine will check the queue without being woken. */
+    private final AtomicBoolean posted = new AtomicBoolean();
 
     /** @param proposeLater schedules {@link #propose} for this turn, or for the end of the running sync */
-    Proposals(Engine engine, Replicator replicator, Runnable proposeLater) {
+    Proposals(Engine engine, CommandCosts costs, Replicator replicator, Runnable proposeLater) {
         this.engine = engine;
         this.replicator = replicator;
         this.proposeLater = proposeLater;
+        this.queue = new CommandQueue(
+                costs,
+                task -> engine.post(() -> {
+                    task.run();
+                    proposeLater.run();
+                }));
     }
 
     /** Queues a command, or fails it when the queue is full. */
     void submit(Command command) {
-        if (!queue.offer(command)) {
-            command.failed(Command.Failure.OVERLOADED);
-        } else if (queue.markPosted()) {
+        queue.offer(command, engine.clockNanos());
+        if (!posted.get() && posted.compareAndSet(false, true)) {
             engine.post(proposeLater);
         }
     }
 
     /**
-     * Proposes queued commands until {@link CommandQueue#IN_FLIGHT_MAX} entries are in flight. Must only be called on
-     * the leader.
+     * Proposes as many entries as may be in flight. Must only be called on the leader.
+     *
+     * @param isCaughtUp whether the entries of earlier terms are visible; call again when they are
      */
-    void propose() {
-        while (inFlight < CommandQueue.IN_FLIGHT_MAX) {
-            queue.clearPosted();
-            if (queue.isEmpty()) {
-                return;
-            }
+    void propose(boolean isCaughtUp) {
+        while (queue.mayPropose()) {
+            posted.set(false);
             if (engine.log().full()) {
                 queue.failAll(Command.Failure.DISK_FULL);
                 return;
             }
-            propose(queue.take());
+            EntryDraft entry = queue.take(engine.now(), isCaughtUp);
+            if (entry.isEmpty()) {
+                return;
+            }
+            propose(entry);
         }
         // The end of an entry in flight checks the queue again.
-        queue.markPosted();
+        posted.set(true);
     }
 
-    private void propose(Operation.Batch batch) {
-        inFlight++;
+    private void propose(EntryDraft entry) {
+        Operation.Batch batch = entry.batch();
         replicator.replicate(batch).whenComplete((index, error) -> {
-            inFlight--;
+            queue.completed(entry);
             proposeLater.run();
             if (error != null) {
                 Command.Failure failure = Futures.failureOf(error);
@@ -80,7 +91,7 @@ final class Proposals {
      * submitter wakes the engine.
      */
     void refuse() {
-        queue.clearPosted();
+        posted.set(false);
         queue.failAll(Command.Failure.NOT_LEADER);
     }
 

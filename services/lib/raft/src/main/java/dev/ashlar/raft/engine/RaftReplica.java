@@ -79,7 +79,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         this.timing = timing;
         this.leadership = new Leadership(timing, engine.followerTimeout(), this::transferEnded);
         this.diskHandOver = new DiskHandOver(leadership);
-        this.proposals = new Proposals(engine, this::replicate, () -> engine.proposeLater(this));
+        this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
         this.status = new StatusBoard(id, local, state.appliedIndex(), this::leadershipLost);
         this.applier = new GroupState(state, this);
         this.trim = new LogTrim(log, engine::clockNanos, applier::flushWhenWritten);
@@ -266,7 +266,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         if (isStopped() || !leads()) {
             proposals.refuse();
         } else if (!leadership.isTransferring()) {
-            proposals.propose();
+            proposals.propose(leadership.isCaughtUp());
         }
     }
 
@@ -307,6 +307,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         var entry = node.state().log().getLogEntry(index);
         if (operation instanceof Operation.NewTerm) {
             leadership.newTermApplied(entry.getTerm());
+            engine.proposeLater(this);
         }
         ((Entry) entry).dropOperation();
         trim.applied(index);

@@ -1,0 +1,51 @@
+package dev.ashlar.raft.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.raft.Command;
+import dev.ashlar.raft.engine.TenantQueue.Queued;
+import dev.ashlar.raft.wire.Operation;
+
+/** The commands that {@link CommandQueue} has chosen for one log entry. Engine thread only. */
+final class EntryDraft {
+    private final List<Queued> chosen = new ArrayList<>();
+    private final List<byte[]> encoded = new ArrayList<>();
+    private final List<Command> origins = new ArrayList<>();
+    private long bytes;
+    private long rows;
+    private long memoryBytes;
+
+    /** Whether the entry can take another command. The one that reaches a limit of work is its last. */
+    boolean hasRoomFor(Queued next) {
+        return rows < Limits.ENTRY_ROWS_MAX
+                && memoryBytes < Limits.ENTRY_MEMORY_BYTES_MAX
+                && encoded.size() < Limits.BATCH_COMMANDS_MAX
+                && (bytes == 0 || bytes + next.bytes <= Limits.BATCH_BYTES_MAX);
+    }
+
+    void add(Queued next) {
+        chosen.add(next);
+        // Steady keep-alives would otherwise keep a command of the largest size out of every entry.
+        bytes += next.command.priority() == Command.Priority.KEEP_ALIVE ? 0 : next.bytes;
+        rows += next.work.rows();
+        memoryBytes += next.work.memoryBytes();
+        for (Command part : next.command.parts()) {
+            encoded.add(part.bytes());
+            origins.add(part);
+        }
+    }
+
+    boolean isEmpty() {
+        return chosen.isEmpty();
+    }
+
+    List<Queued> chosen() {
+        return chosen;
+    }
+
+    Operation.Batch batch() {
+        return new Operation.Batch(encoded, origins);
+    }
+}
