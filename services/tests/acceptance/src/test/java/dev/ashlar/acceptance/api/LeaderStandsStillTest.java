@@ -1,7 +1,7 @@
 package dev.ashlar.acceptance.api;
 
 import java.net.http.HttpRequest.BodyPublishers;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -25,9 +25,6 @@ class LeaderStandsStillTest {
 
     private static final String KEY = "/v1/kv/still";
 
-    /** Number of attempts: on a busy machine an election may take longer than a write waits. */
-    private static final int TRIES = 5;
-
     private LocalCluster cluster;
     private Api api;
 
@@ -39,43 +36,36 @@ class LeaderStandsStillTest {
 
     @Test
     void idempotentWriteSurvivesFrozenLeader() {
-        Answer answer = whileLeaderIsFrozen(
-                (follower, i) -> api.put(follower, KEY, "written " + i, "Idempotency-Key", "still-" + i));
+        Answer answer = whileLeaderIsFrozen(follower -> api.put(follower, KEY, "written", "Idempotency-Key", "still"));
 
         assertThat(answer.status()).as(answer.text()).isBetween(200, 201);
-        assertThat(api.get(cluster.stores().getFirst(), KEY).text()).startsWith("written ");
+        assertThat(api.get(cluster.stores().getFirst(), KEY).text()).isEqualTo("written");
     }
 
     @Test
     void idempotentTransactionSurvivesFrozenLeader() {
-        Answer answer = whileLeaderIsFrozen((follower, i) -> api.send(
+        Answer answer = whileLeaderIsFrozen(follower -> api.send(
                 follower,
                 "POST",
                 "/v1/txn",
-                BodyPublishers.ofString("{\"if\":[{\"key\":\"txn" + i + "\",\"absent\":true}],"
-                        + "\"then\":[{\"op\":\"put\",\"key\":\"txn" + i + "\",\"text\":\"once\"}]}"),
+                BodyPublishers.ofString("{\"if\":[{\"key\":\"txn\",\"absent\":true}],"
+                        + "\"then\":[{\"op\":\"put\",\"key\":\"txn\",\"text\":\"once\"}]}"),
                 "Idempotency-Key",
-                "txn-" + i));
+                "still-txn"));
 
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         assertThat(answer.text()).contains("\"succeeded\":true");
     }
 
-    /** The first response of a follower that is not "outcome unknown", or the last one. */
-    private Answer whileLeaderIsFrozen(BiFunction<ServerProcess, Integer, Answer> write) {
-        Answer answer = null;
-        for (int i = 0; i < TRIES && (answer == null || answer.status() == 504); i++) {
-            ServerProcess leader = api.leader("still");
-            ServerProcess follower = api.follower("still");
-            leader.freeze();
-            try {
-                answer = write.apply(follower, i);
-            } finally {
-                leader.thaw();
-            }
-            cluster.awaitReady(leader);
-            cluster.awaitLeaders();
-        }
+    /** The response of a follower. A write may take 10 s, which is time for several elections. */
+    private Answer whileLeaderIsFrozen(Function<ServerProcess, Answer> write) {
+        ServerProcess leader = api.leader("still");
+        ServerProcess follower = api.follower("still");
+        leader.freeze();
+        Answer answer = write.apply(follower);
+        leader.thaw();
+        cluster.awaitReady(leader);
+        cluster.awaitLeaders();
         return answer;
     }
 }

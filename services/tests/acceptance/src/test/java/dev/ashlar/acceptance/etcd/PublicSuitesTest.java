@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -29,33 +30,38 @@ class PublicSuitesTest {
     /** Time between two changes of the leader. */
     private static final long MOVE_EVERY_S = 3;
 
+    /** The number of cases in the suites of recorded responses. All must pass, and none may be skipped. */
+    private static final Map<String, Integer> CASES = Map.of("clients", 126, "gateway", 37, "etcdctl", 24);
+
     /**
-     * A test of the suite {@code original} that may fail for a known reason. It must then pass alone, on one store.
+     * A test of the suite {@code original} that may fail for a known reason.
      *
      * @param message what the suite prints when the test fails for that reason
+     * @param passesOnOneStore whether the reason does not apply to a single store, where the test must then pass
      */
-    private record Repeatable(String test, String message, int attempts) {
+    private record KnownFailure(String test, String message, boolean passesOnOneStore) {
         boolean isIn(String line) {
             return line.matches("\\w+ " + test + "[/ ].*");
         }
     }
 
-    private static final Repeatable ONE_MEMBER =
-            new Repeatable("common/TestMemberList", "should have 1 item(s), but has 3", 1);
+    private static final KnownFailure ONE_MEMBER =
+            new KnownFailure("common/TestMemberList", "should have 1 item(s), but has 3", true);
 
     /**
      * A change of the leader extends a lease, also in etcd. This test waits longer when it sees such a change, which it cannot
      * on a server that it has not started.
      */
-    private static final Repeatable ONE_LEADER =
-            new Repeatable("common/TestLeaseGrantTimeToLiveExpired", "expected: -1", 1);
+    private static final KnownFailure ONE_LEADER =
+            new KnownFailure("common/TestLeaseGrantTimeToLiveExpired", "expected: -1", true);
 
     /**
      * The suite ends a test after 60 s, and these eight cases take 42 s on etcd. Each cuts its connection right after a write.
      * Here the first keep-alive is a write too, and a client that has missed its response waits 4 s longer.
+     * docs/etcd.md lists that write as a difference.
      */
-    private static final Repeatable TIME_LIMIT =
-            new Repeatable("lease/TestLeasingSessionExpireCancel", "fail lease/TestLeasingSessionExpireCancel (60.", 6);
+    private static final KnownFailure TIME_LIMIT = new KnownFailure(
+            "lease/TestLeasingSessionExpireCancel", "fail lease/TestLeasingSessionExpireCancel (60.", false);
 
     @Test
     void followerAnswersAsTheOriginal() throws IOException, InterruptedException {
@@ -63,7 +69,7 @@ class PublicSuitesTest {
             ServerProcess leader = etcd.cluster().leaderOf("any");
             Process suites = run(other(etcd, leader), "etcd-suites.log");
 
-            assertThat(suites.waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
+            suites.waitFor();
 
             check(suites, "etcd-suites.log", List.of(ONE_MEMBER, TIME_LIMIT));
         }
@@ -100,7 +106,19 @@ class PublicSuitesTest {
     }
 
     private static Process run(ServerProcess store, String output) throws IOException {
-        return suites(store, SUITES, output).start();
+        return startLimited(suites(store, SUITES, output));
+    }
+
+    /** Starts a process that is killed, with its descendants, after {@value #MINUTES_MAX} minutes. */
+    private static Process startLimited(ProcessBuilder builder) throws IOException {
+        Process process = builder.start();
+        process.onExit().orTimeout(MINUTES_MAX, TimeUnit.MINUTES).exceptionally(_ -> {
+            List<ProcessHandle> descendants = process.descendants().toList();
+            process.destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
+            return process;
+        });
+        return process;
     }
 
     private static ProcessBuilder suites(ServerProcess store, String names, String output) {
@@ -113,18 +131,19 @@ class PublicSuitesTest {
         return suites;
     }
 
-    /** All tests must pass, those of {@code repeatable} at least when they are repeated on one store. */
-    private static void check(Process suites, String output, List<Repeatable> repeatable)
+    /** Every suite must have ended, with no other failures than the known ones. */
+    private static void check(Process suites, String output, List<KnownFailure> known)
             throws IOException, InterruptedException {
         List<String> lines = Files.readAllLines(Path.of("target", output));
         String notPassed =
                 lines.stream().filter(line -> !line.startsWith("pass ")).collect(Collectors.joining("\n"));
+        checkNoCaseIsMissing(lines, notPassed);
         List<String> failed =
                 lines.stream().filter(line -> line.startsWith("fail ")).toList();
-        List<Repeatable> repeated = repeatable.stream()
+        List<KnownFailure> seen = known.stream()
                 .filter(each -> failed.stream().anyMatch(each::isIn))
                 .toList();
-        if (repeated.isEmpty() || repeated.size() < failed.size()) {
+        if (seen.isEmpty() || seen.size() < failed.size()) {
             assertThat(suites.exitValue()).as(notPassed).isZero();
             return;
         }
@@ -132,24 +151,38 @@ class PublicSuitesTest {
                 .as(notPassed)
                 .filteredOn(line -> line.matches("\\d+ passed, (0|" + failed.size() + ") failed, \\d+ skipped"))
                 .hasSameSizeAs(SUITES.split(","));
-        for (Repeatable each : repeated) {
+        for (KnownFailure each : seen) {
             assertThat(notPassed).contains(each.message());
-            passesOnOneStore(each);
+            if (each.passesOnOneStore()) {
+                passesOnOneStore(each);
+            }
         }
     }
 
-    private static void passesOnOneStore(Repeatable repeated) throws IOException, InterruptedException {
+    /** The suites skip a case when the server does not know its call, and still succeed. */
+    private static void checkNoCaseIsMissing(List<String> lines, String notPassed) {
+        List<String> names = List.of(SUITES.split(","));
+        List<String> totals = lines.stream()
+                .filter(line -> line.matches("[1-9]\\d* passed, \\d+ failed, \\d+ skipped"))
+                .toList();
+        assertThat(totals).as(notPassed).hasSameSizeAs(names);
+        for (int i = 0; i < names.size(); i++) {
+            if (CASES.containsKey(names.get(i))) {
+                assertThat(totals.get(i))
+                        .as(notPassed)
+                        .isEqualTo(CASES.get(names.get(i)) + " passed, 0 failed, 0 skipped");
+            }
+        }
+        assertThat(lines).noneMatch(line -> line.matches("skip \\S+: the server has no RangeStream"));
+    }
+
+    private static void passesOnOneStore(KnownFailure failure) throws IOException, InterruptedException {
         String output = "etcd-suites-one.log";
         try (EtcdCluster etcd = EtcdCluster.start("etcd-suites-one", 1).finalized()) {
             ProcessBuilder one = suites(etcd.cluster().stores().getFirst(), "original", output);
-            one.environment().put("ONLY", "^" + repeated.test() + "$");
-            String text = repeated.message();
-            for (int i = 0; i < repeated.attempts() && text.contains(repeated.message()); i++) {
-                assertThat(one.start().waitFor(MINUTES_MAX, TimeUnit.MINUTES)).isTrue();
-                text = Files.readString(Path.of("target", output));
-            }
-
-            assertThat(text).containsPattern("\\n[1-9]\\d* passed, 0 failed");
+            one.environment().put("ONLY", "^" + failure.test() + "$");
+            startLimited(one).waitFor();
+            assertThat(Files.readString(Path.of("target", output))).containsPattern("\\n[1-9]\\d* passed, 0 failed");
         }
     }
 }
