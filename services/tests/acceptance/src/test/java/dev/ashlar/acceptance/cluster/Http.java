@@ -9,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,6 +27,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 public record Http(String url, String token) {
     public static final ObjectMapper JSON = new ObjectMapper();
 
+    private static final Set<Integer> UNAVAILABLE = Set.of(429, 503, 504);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final HttpClient CLIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -34,8 +36,11 @@ public record Http(String url, String token) {
 
     /** @param request what was asked, for messages */
     public record Response(String request, int status, String body) {
-        /** This response, after a check of its status. */
+        /** This response, after a check of its status. Throws {@link Unavailable} if the request was not served. */
         public Response is(int expected) {
+            if (status != expected && UNAVAILABLE.contains(status)) {
+                throw new Unavailable(request + ": " + status + " " + body);
+            }
             assertThat(status).as("%s: %s", request, body).isEqualTo(expected);
             return this;
         }
@@ -64,8 +69,15 @@ public record Http(String url, String token) {
     /** The lines of an endless response. The caller closes the stream. */
     public Stream<String> lines(String path, String... headers) {
         HttpResponse<Stream<String>> response = send("GET", path, "", BodyHandlers.ofLines(), headers);
-        assertThat(response.statusCode()).as("GET %s%s", url, path).isEqualTo(200);
+        new Response("GET " + url + path, response.statusCode(), "").is(200);
         return response.body();
+    }
+
+    /** The response to a GET that succeeds, with its headers and a binary body. */
+    public HttpResponse<byte[]> bytes(String path) {
+        HttpResponse<byte[]> response = send("GET", path, "", BodyHandlers.ofByteArray());
+        new Response("GET " + url + path, response.statusCode(), "").is(200);
+        return response;
     }
 
     public static JsonNode parse(String text) {

@@ -17,12 +17,13 @@ import static dev.ashlar.acceptance.commits.Programs.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A fork of release 0.1.0, changed by hand and by that release's commands, merges this checkout without a conflict and
+ * A fork of a release, changed by hand and by that release's commands, merges this checkout without a conflict and
  * keeps its version, replicas and settings. Needs the git history.
  */
 @Tag("release")
 class ForkMergeTest {
-    private static final String RELEASE = "2d789bd5";
+    private static final String OLD_RELEASE = "2d789bd5";
+    private static final String LAST_RELEASE = "a94f0ffe";
     private static final String CURRENT = "gitops/overlays/current";
     private static final String STORE = CURRENT + "/store";
 
@@ -42,12 +43,27 @@ class ForkMergeTest {
         Programs.copy(ROOT.resolve("bin"), fork.file("bin"));
         fork.git("add", "-A");
         fork.git("commit", "-q", "--allow-empty", "-m", "Upstream");
-        fork.git("checkout", "-q", "-B", "main", RELEASE);
+        forkAt(OLD_RELEASE);
+    }
+
+    private void forkAt(String commit) throws Exception {
+        fork.git("checkout", "-q", "-B", "main", commit);
         fork.git("push", "-q", "--force", "origin", "main");
         fork.replace("gitops/parameters/parameters.yaml", "registry: registry.example", "registry: images.example");
         fork.replace("gitops/base/store/statefulset.yaml", "storage: 1Gi", "storage: 20Gi");
         fork.append(STORE + "/kustomization.yaml", "  - ../../../components/etcd\n");
         fork.push();
+    }
+
+    @Test
+    void forkOfTheLastReleaseGoesOnWithItsCanary() throws Exception {
+        forkAt(LAST_RELEASE);
+        fork.run("bin/rollout switch partitioned && bin/rollout scale 5 && bin/rollout release 1.4.0");
+
+        mergeChangesNothingIn(CURRENT);
+
+        fork.run("bin/rollout promote");
+        assertThat(fork.running(STORE)).isEqualTo("1.4.0 x5 partition 3");
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Tag;
@@ -30,23 +31,23 @@ import dev.ashlar.acceptance.watch.WatchClient;
 import dev.ashlar.acceptance.workload.KvClient;
 import dev.ashlar.acceptance.workload.Stores;
 import dev.ashlar.acceptance.workload.Workload;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.launch.Programs;
 
 import static dev.ashlar.acceptance.release.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The real last release and this build in one cluster with tokens.
+ * A real release and this build in one cluster with tokens.
  *
  * <ol>
- *   <li>The last release forms the cluster. A program that was compiled against its client runs on the new client.
+ *   <li>The release forms the cluster. A program that was compiled against its client runs on the new client.
  *   <li>Under load on both APIs, all processes are upgraded, rolled back and upgraded again, and the cluster is finalized.
  *       Whenever two versions run, a store of each leads in turn, and {@link EveryCall} goes through every store.
  *   <li>The recorded histories are linearizable, and the watches have missed and repeated nothing.
- *   <li>The command line and the client of the last release work with the new cluster.
+ *   <li>The command line and the client of the release work with the new cluster.
  * </ol>
  */
-@Tag("release")
 class LastReleaseTest {
     /** Two shards, so that batches, lists and range deletions have parts, and the histories of the APIs are apart. */
     private static final ClusterSize SIZE = new ClusterSize(3, 3, 2);
@@ -58,31 +59,58 @@ class LastReleaseTest {
     private static final long ETCD_PAUSE_MS = 100;
     private static final long SEED = 36;
 
-    private final LastRelease release = LastRelease.find();
     private final History history = new History();
     private final AtomicLong values = new AtomicLong();
 
     @TempDir
     Path directory;
 
+    /** Both versions write the newest data format, so the same log must give them the same rows. */
     @Test
+    @Tag("release")
     void upgradeAndRollbackKeepServing() throws Exception {
-        Settings settings = startedBy(release, Secrets.make(directory).withTokens());
+        upgradeAndRollBack(Release.LAST, Checksums.LOGGED, cluster -> {
+            Checksums.checkNext(cluster);
+            cluster.await("the newest data format on all stores", () -> cluster.stores().stream()
+                    .allMatch(store -> hasNewestFormat(cluster, store)));
+        });
+    }
+
+    /** The cluster has data format 3 until it is finalized. */
+    @Test
+    @Tag("old-release")
+    void upgradeFromAnOlderFormatAndRollbackKeepServing() throws Exception {
+        upgradeAndRollBack(Release.OLD, Settings.DEFAULT, _ -> {});
+    }
+
+    private static boolean hasNewestFormat(LocalCluster cluster, ServerProcess store) {
+        return cluster.view(store)
+                .filter(view ->
+                        view.shards().stream().allMatch(shard -> shard.data().format() == DataDirectory.FORMAT))
+                .isPresent();
+    }
+
+    /** @param checkReplicas runs whenever a store of each version has led */
+    private void upgradeAndRollBack(Release release, Settings more, Consumer<LocalCluster> checkReplicas)
+            throws Exception {
+        Settings settings = startedBy(release, Secrets.make(directory).withTokens(), more);
         String token = settings.token();
-        try (LocalCluster cluster = LocalCluster.start("last-release", SIZE, settings)) {
+        try (LocalCluster cluster = LocalCluster.start("release-" + release.version(), SIZE, settings)) {
             OldPrograms programs = new OldPrograms(release, cluster, token, directory);
             programs.checkProgramOnNewClient();
             programs.createKeyspace(EveryCall.KEYSPACE);
 
-            rollUnderLoad(cluster, token);
+            rollUnderLoad(release, cluster, token, checkReplicas);
 
             programs.checkProgramOnOldClient();
             programs.checkCommandLine();
         }
     }
 
-    private void rollUnderLoad(LocalCluster cluster, String token) throws Exception {
-        Build old = new Build(LastRelease.VERSION, release.services());
+    private void rollUnderLoad(
+            Release release, LocalCluster cluster, String token, Consumer<LocalCluster> checkReplicas)
+            throws Exception {
+        Build old = new Build(release.version(), release.services());
         Build current = new Build(VersionTest.current(), Programs.find());
         MixedCluster mixed = new MixedCluster(cluster, token, old);
         Stores stores = new Stores(
@@ -92,10 +120,13 @@ class LastReleaseTest {
             cluster.await("the watch to begin", watch::begun);
             try (Workload _ = new Workload(stores, history, values, KEYS, CLIENTS, SEED);
                     OnceWriter _ = new OnceWriter(stores, history, values, SEED)) {
-                Runnable eachVersionLeads = () -> mixed.storeOfEachVersion().forEach(leader -> {
-                    mixed.checkCallsLedBy(leader);
-                    awaitWrites(cluster, etcd);
-                });
+                Runnable eachVersionLeads = () -> {
+                    mixed.storeOfEachVersion().forEach(leader -> {
+                        mixed.checkCallsLedBy(leader);
+                        awaitWrites(cluster, etcd);
+                    });
+                    checkReplicas.accept(cluster);
+                };
                 mixed.roll(current, LastReleaseTest::stopSafely, () -> {
                     eachVersionLeads.run();
                     mixed.checkFinalizeIsRefusedBy(current);
@@ -154,11 +185,12 @@ class LastReleaseTest {
         cluster.awaitReplicasAgree();
     }
 
-    private static Settings startedBy(LastRelease release, Settings settings) {
+    private static Settings startedBy(Release release, Settings settings, Settings more) {
         return new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
                 settings.apply(name, environment);
+                more.apply(name, environment);
             }
 
             @Override

@@ -1,18 +1,11 @@
 package dev.ashlar.acceptance.release;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.Tag;
@@ -35,10 +28,10 @@ import static dev.ashlar.acceptance.release.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Data of the real last release, in one shard, is migrated under load while the leader and a follower are killed. Afterwards
+ * Data of release 0.1.0, in one shard, is migrated under load while the leader and a follower are killed. Afterwards
  * every key is as it was, the recorded histories are linearizable, and the checksums of the replicas agree.
  */
-@Tag("release")
+@Tag("old-release")
 class MigrationUnderFaultsTest {
     private static final long DATA_BYTES = Long.getLong("ashlar.migration.mib", 16) << 20;
 
@@ -47,7 +40,6 @@ class MigrationUnderFaultsTest {
 
     private static final int BATCH_BYTES = 2 << 20;
     private static final long SEED = 37;
-    private static final Pattern CHECKSUM = Pattern.compile("at index (\\d+), .* rows verified, checksum (\\w+)");
 
     private final History history = new History();
 
@@ -87,7 +79,7 @@ class MigrationUnderFaultsTest {
 
             assertThat(HistoryCheck.of(history, 1).problems()).isEmpty();
             eventually("all keys", () -> assertThat(digest(store)).isEqualTo(before));
-            checkChecksums(cluster);
+            Checksums.checkNext(cluster);
         }
     }
 
@@ -98,15 +90,13 @@ class MigrationUnderFaultsTest {
                 if (name.startsWith("store-")) {
                     int port = ServerProcess.etcdPort(Integer.parseInt(environment.get("QUARKUS_HTTP_PORT")));
                     environment.put("ASHLAR_ETCD_PORT", Integer.toString(hasEtcd ? port : 0));
-                    environment.put("ASHLAR_VERIFY_EVERY_MS", "5000");
-                    environment.put("ASHLAR_VERIFY_BYTES_PER_SECOND", Integer.toString(256 << 20));
-                    environment.put("QUARKUS_LOG_CATEGORY__DEV_ASHLAR_STORE_REPLICA__LEVEL", "DEBUG");
                 }
+                Checksums.LOGGED.apply(name, environment);
             }
 
             @Override
             public Programs build() {
-                return LastRelease.find().services();
+                return Release.OLD.services();
             }
         };
     }
@@ -184,38 +174,6 @@ class MigrationUnderFaultsTest {
                         () -> last.path("format").asInt() == DataDirectory.FORMAT
                                 || !format(store).equals(last));
             }
-        }
-    }
-
-    /** The first checksum that all stores take at the same entry from now on. */
-    private static void checkChecksums(LocalCluster cluster) {
-        long migrated = cluster.stores().stream()
-                .flatMap(store -> checksums(store).keySet().stream())
-                .reduce(0L, Math::max);
-        List<String> taken = new ArrayList<>();
-        cluster.await("a verification on all stores", () -> {
-            List<Map<Long, String>> all = cluster.stores().stream()
-                    .map(MigrationUnderFaultsTest::checksums)
-                    .toList();
-            all.getFirst().keySet().stream()
-                    .filter(index -> index > migrated && all.stream().allMatch(sums -> sums.containsKey(index)))
-                    .findFirst()
-                    .ifPresent(index -> all.forEach(sums -> taken.add(sums.get(index))));
-            return !taken.isEmpty();
-        });
-        assertThat(Set.copyOf(taken)).hasSize(1);
-    }
-
-    private static Map<Long, String> checksums(ServerProcess store) {
-        try {
-            Map<Long, String> byIndex = new TreeMap<>();
-            for (MatchResult found :
-                    CHECKSUM.matcher(Files.readString(store.log())).results().toList()) {
-                byIndex.put(Long.parseLong(found.group(1)), found.group(2));
-            }
-            return byIndex;
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
         }
     }
 }

@@ -18,7 +18,7 @@ import dev.ashlar.launch.Programs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What users of the last release run: its command line, and a program that was compiled against its client. */
+/** What users of an earlier release run: its command line, and a program that was compiled against its client. */
 final class OldPrograms {
     /** Exit code, command line, and a text of the output. The lines run in this order. */
     private static final String COMMAND_LINES = """
@@ -52,13 +52,13 @@ final class OldPrograms {
             deleted true, again false, range 2
             """;
 
-    private final LastRelease release;
+    private final Release release;
     private final LocalCluster cluster;
     private final String token;
     private final Path directory;
 
     /** Compiles the program into {@code directory}, which is also the working directory of all commands. */
-    OldPrograms(LastRelease release, LocalCluster cluster, String token, Path directory) throws IOException {
+    OldPrograms(Release release, LocalCluster cluster, String token, Path directory) throws IOException {
         this.release = release;
         this.cluster = cluster;
         this.token = token;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.acceptance.etcd.HostClient;
 import dev.ashlar.common.disk.DataDirectory;
 
@@ -29,8 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Every {@link Archive} of a release opens or restores completely. The checks are repeated until they pass, because a
- * leadership may move at any time.
+ * Every {@link Archive} of a release opens or restores completely. A comparison is repeated only while the cluster is
+ * unavailable, so a key that is wrong for a moment fails the test.
  *
  * <p>A data directory gets its original ports: its map names them, and on other ports its stores would first call the
  * processes that listen there now. If a port is taken, {@code ashlar dev} starts nothing.
@@ -81,16 +83,20 @@ class ReleasedDataTest {
         JsonNode expected = archive.expected();
         Path output = directory.resolve("output");
 
-        Process cluster =
-                AshlarCli.start(output, "dev", "--port-offset", PORT_OFFSET, "--data", archive.data(), "--etcd");
+        List<Object> command =
+                new ArrayList<>(List.of("dev", "--port-offset", PORT_OFFSET, "--data", archive.data(), "--etcd"));
+        if (Boolean.getBoolean("ashlar.acceptance.native")) {
+            command.add("--native");
+        }
+        Process cluster = AshlarCli.start(output, command.toArray());
         try {
             await().atMost(START_MAX)
                     .until(() -> !cluster.isAlive() || Files.readString(output).contains("Ready after"));
             assertThat(cluster.isAlive()).as(Files.readString(output)).isTrue();
 
-            eventually("the keys", new StoredKeys(STORE, expected)::checkOpened);
+            Unavailable.retry("the keys", new StoredKeys(STORE, expected)::checkOpened);
             if (expected.has("keyspaces")) {
-                eventually("the keyspaces", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
+                Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
             } else {
                 assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString()).contains("ashlar finalize");
             }
@@ -119,8 +125,8 @@ class ReleasedDataTest {
             AshlarCli.Ran restore = AshlarCli.run(store.url(), "restore", archive.backup(), "--timeout", "2m");
             assertThat(restore.exit()).as(restore.output()).isZero();
 
-            eventually("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
-            eventually("the keys", new StoredKeys(store, expected)::checkRestored);
+            Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(store, etcdPort, expected));
+            Unavailable.retry("the keys", new StoredKeys(store, expected)::checkRestored);
         }
     }
 
@@ -128,13 +134,18 @@ class ReleasedDataTest {
 
         eventually("finalize", () -> COORDINATOR.post("/v1/finalize", ""));
 
-        eventually("the keys during the migration", new StoredKeys(STORE, expected)::checkOpened);
-        eventually("the end of the migration", () -> assertThat(
-                        COORDINATOR.get("/v1/cluster").path("shards"))
-                .isNotEmpty()
-                .allMatch(shard -> shard.path("data").path("format").asInt() == DataDirectory.FORMAT));
-        eventually("the keys in the new format", new StoredKeys(STORE, expected)::checkOpened);
-        eventually("the keyspaces in the new format", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
+        await("the end of the migration")
+                .atMost(START_MAX)
+                .ignoreExceptionsInstanceOf(Unavailable.class)
+                .until(() -> {
+                    new StoredKeys(STORE, expected).checkOpened();
+                    JsonNode shards = COORDINATOR.get("/v1/cluster").path("shards");
+                    return !shards.isEmpty()
+                            && shards.valueStream()
+                                    .allMatch(shard -> shard.at("/data/format").asInt() == DataDirectory.FORMAT);
+                });
+        Unavailable.retry("the keys in the new format", new StoredKeys(STORE, expected)::checkOpened);
+        Unavailable.retry("the keyspaces in the new format", () -> StoredKeyspace.checkAll(STORE, ETCD_PORT, expected));
         eventually("a put", () -> assertThat(ETCD.call(ETCD_PORT, "kv/put", KEY).toString())
                 .contains("revision"));
         eventually("a new keyspace", () -> assertThat(

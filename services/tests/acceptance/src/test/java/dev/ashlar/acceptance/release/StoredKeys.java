@@ -1,6 +1,8 @@
 package dev.ashlar.acceptance.release;
 
+import java.io.ByteArrayInputStream;
 import java.net.URLEncoder;
+import java.net.http.HttpResponse;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +25,14 @@ import static org.assertj.core.api.Assertions.within;
 record StoredKeys(Http store, JsonNode expected) {
     /** Checks a cluster that runs on a released data directory. */
     void checkOpened() {
-        Map<String, JsonNode> found = list();
+        Map<String, JsonNode> found = list("/v1");
         Expect.each("key", found, Expect.by("key", expected.get("items")));
         checkTimesToLive(found);
+        checkLeased(found);
+        checkLargeValues();
         if (expected.has("history")) {
             checkHistory();
-            checkResumedWatch();
+            checkResumedWatch("/v1", expected.get("watch"));
         }
         for (JsonNode lock : expected.has("locks") ? expected.get("locks") : List.of(expected.get("lock"))) {
             checkHeld(lock);
@@ -38,7 +42,7 @@ record StoredKeys(Http store, JsonNode expected) {
 
     /** Checks a cluster into which a backup was restored: revisions and fencing tokens must not come again. */
     void checkRestored() {
-        Map<String, JsonNode> found = list();
+        Map<String, JsonNode> found = list("/v1");
         Map<String, JsonNode> wanted = Expect.by("key", expected.get("items"));
         assertThat(found.keySet()).isEqualTo(wanted.keySet());
         wanted.forEach((key, item) -> assertThat(found.get(key).path("revision").asLong())
@@ -46,6 +50,8 @@ record StoredKeys(Http store, JsonNode expected) {
                 .isGreaterThan(((ObjectNode) item).remove("revision").asLong()));
         Expect.each("key", found, wanted);
         checkTimesToLive(found);
+        checkLeased(found);
+        checkLargeValues();
 
         JsonNode lock = expected.get("lock");
         JsonNode next = store.post(path(lock), "{\"owner\":\"next\",\"ttl\":\"1h\"}");
@@ -53,8 +59,20 @@ record StoredKeys(Http store, JsonNode expected) {
                 .isGreaterThan(lock.get("fencing_token").asLong());
     }
 
-    private Map<String, JsonNode> list() {
-        String lines = store.send("GET", "/v1/kv", "", "Accept", "application/x-ndjson")
+    /** Checks a keyspace, of which {@code expected} is the part. Its revisions are etcd's, so a restore keeps them. */
+    void checkKeyspace(String name) {
+        String base = "/v1/keyspaces/" + name;
+        if (expected.has("items")) {
+            Expect.each(name + ": item", list(base), Expect.by("key", expected.get("items")));
+        }
+        if (expected.has("http_watch")) {
+            checkResumedWatch(base, expected.get("http_watch"));
+        }
+        checkRepeatedTransactions(base);
+    }
+
+    private Map<String, JsonNode> list(String base) {
+        String lines = store.send("GET", base + "/kv", "", "Accept", "application/x-ndjson")
                 .is(200)
                 .body();
         return Expect.by(
@@ -80,6 +98,35 @@ record StoredKeys(Http store, JsonNode expected) {
         });
     }
 
+    private void checkLeased(Map<String, JsonNode> found) {
+        if (expected.has("leased")) {
+            assertThat(found.values().stream()
+                            .filter(item -> item.has("lease_expires_in_ms"))
+                            .map(item -> item.get("key")))
+                    .as("keys with a lease")
+                    .containsExactlyInAnyOrderElementsOf(expected.get("leased"));
+        }
+    }
+
+    /** Values above 1 MiB, which a list leaves out. */
+    private void checkLargeValues() {
+        for (JsonNode large : expected.path("large")) {
+            String key = large.get("key").asText();
+            HttpResponse<byte[]> response = store.bytes("/v1/kv/" + key);
+            assertThat(new ByteArrayInputStream(response.body()))
+                    .as(key)
+                    .hasDigest("SHA-256", large.get("sha256").asText());
+            long revision =
+                    response.headers().firstValueAsLong("Ashlar-Revision").orElseThrow();
+            long saved = large.get("revision").asLong();
+            if (expected.path("restored").asBoolean()) {
+                assertThat(revision).as("revision of %s", key).isGreaterThan(saved);
+            } else {
+                assertThat(revision).as("revision of %s", key).isEqualTo(saved);
+            }
+        }
+    }
+
     private void checkHistory() {
         for (Map.Entry<String, JsonNode> key : expected.get("history").properties()) {
             JsonNode found = store.get("/v1/history?key=" + URLEncoder.encode(key.getKey(), UTF_8));
@@ -87,10 +134,9 @@ record StoredKeys(Http store, JsonNode expected) {
         }
     }
 
-    private void checkResumedWatch() {
-        JsonNode watch = expected.get("watch");
+    private void checkResumedWatch(String base, JsonNode watch) {
         ArrayNode events = Http.JSON.createArrayNode();
-        String path = "/v1/watch?prefix=" + watch.get("prefix").asText();
+        String path = base + "/watch?prefix=" + watch.get("prefix").asText();
         try (Stream<String> stream =
                 store.lines(path, "Last-Event-ID", watch.get("cursor").asText())) {
             String name = "";
@@ -117,11 +163,16 @@ record StoredKeys(Http store, JsonNode expected) {
     private void checkRepeatedWrites() {
         String key = expected.path("idempotency_key").asText("released-2");
         JsonNode put = store.send("PUT", "/v1/kv/once", "paid", "Content-Type", "text/plain", "Idempotency-Key", key)
+                .is(201)
                 .json();
         Expect.fields("revision of a repeated put", put.path("revision"), expected.at("/once/revision"));
+        checkRepeatedTransactions("/v1");
+    }
+
+    private void checkRepeatedTransactions(String base) {
         for (JsonNode repeat : expected.path("repeats")) {
             String txnKey = repeat.get("idempotency_key").asText();
-            JsonNode response = store.post("/v1/txn", repeat.get("txn").toString(), "Idempotency-Key", txnKey);
+            JsonNode response = store.post(base + "/txn", repeat.get("txn").toString(), "Idempotency-Key", txnKey);
             Expect.fields("repeated transaction " + txnKey, response, repeat.get("answer"));
         }
     }

@@ -3,6 +3,7 @@ package dev.ashlar.acceptance.release;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
 import dev.ashlar.acceptance.cluster.Http;
+import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.acceptance.etcd.HostClient;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -19,6 +21,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class StoredKeyspace {
     private static final String EVERYTHING = "{\"key\":\"AA==\",\"range_end\":\"AA==\"}";
     private static final String ANY_KEY = "{\"key\":\"AA==\"}";
+
+    /** gRPC's codes DeadlineExceeded, ResourceExhausted and Unavailable. */
+    private static final Set<Integer> UNAVAILABLE = Set.of(4, 8, 14);
 
     private final int port;
     private final String name;
@@ -43,6 +48,12 @@ final class StoredKeyspace {
         JsonNode keyspaces = expected.get("keyspaces");
         Map<String, JsonNode> listed =
                 Expect.by("name", store.get("/v1/keyspaces").path("keyspaces"));
+        for (JsonNode closed : expected.path("closed")) {
+            assertThat(listed.remove(closed.asText()))
+                    .as("the keyspace %s", closed)
+                    .isNotNull();
+            checkClosed(store, closed.asText());
+        }
         assertThat(listed.keySet()).containsExactlyInAnyOrderElementsOf(names(keyspaces));
         listed.forEach((name, limits) -> {
             for (String limit : List.of("quota_bytes", "requests_per_s")) {
@@ -59,10 +70,20 @@ final class StoredKeyspace {
                 keyspace.checkHistory();
             }
             keyspace.checkLeases();
+            new StoredKeys(store, keyspaces.get(name)).checkKeyspace(name);
             if (keyspaces.get(name).has("users")) {
                 keyspace.checkUsers();
             }
         });
+    }
+
+    /** A keyspace whose migration from etcd is unfinished refuses clients. */
+    private static void checkClosed(Http store, String name) {
+        Http.Response refusal =
+                store.send("GET", "/v1/keyspaces/" + name + "/kv", "").is(503);
+        if (!refusal.json().path("code").asText().equals("restoring")) {
+            throw new Unavailable(refusal.toString());
+        }
     }
 
     /** Data from before etcd's API: with one shard {@code default} has the keys of {@code /v1/kv}, with more it is empty. */
@@ -98,7 +119,7 @@ final class StoredKeyspace {
     }
 
     private void checkCompacted(long revision) {
-        assertThat(root.call(port, "kv/range", anyKeyAt(revision)).toString())
+        assertThat(served(root, "kv/range", anyKeyAt(revision)).toString())
                 .as("revision %d of %s", revision, name)
                 .contains("compacted");
     }
@@ -140,7 +161,7 @@ final class StoredKeyspace {
     private void checkUsers() {
         JsonNode users = wanted.get("users");
         JsonNode roles = wanted.get("roles");
-        assertThat(anonymous.call(port, "kv/range", ANY_KEY).has("header"))
+        assertThat(served(anonymous, "kv/range", ANY_KEY).has("header"))
                 .as("a read without a login succeeds")
                 .isFalse();
         assertThat(authenticate("root", "wrong"))
@@ -161,8 +182,7 @@ final class StoredKeyspace {
                     .containsExactlyElementsOf(roles.get(role));
         }
         for (JsonNode read : wanted.get("reads")) {
-            JsonNode range =
-                    login(read.get("user").asText()).call(port, "kv/range", "{\"key\":" + read.get("key") + "}");
+            JsonNode range = served(login(read.get("user").asText()), "kv/range", "{\"key\":" + read.get("key") + "}");
             assertThat(range.has("kvs"))
                     .as("%s: %s", read, range)
                     .isEqualTo(read.get("permitted").asBoolean());
@@ -178,13 +198,22 @@ final class StoredKeyspace {
 
     private String authenticate(String user, String password) {
         String body = "{\"name\":\"" + user + "\",\"password\":\"" + password + "\"}";
-        return anonymous.call(port, "auth/authenticate", body).path("token").asText();
+        return served(anonymous, "auth/authenticate", body).path("token").asText();
     }
 
     private JsonNode call(String path, String body) {
-        JsonNode response = root.call(port, path, body);
+        JsonNode response = served(root, path, body);
         if (!response.has("header")) {
             throw new AssertionError(name + ": " + path + " " + body + " failed: " + response);
+        }
+        return response;
+    }
+
+    /** The response to a call, which may be a refusal. Throws {@link Unavailable} if the call was not served. */
+    private JsonNode served(HostClient client, String path, String body) {
+        JsonNode response = client.call(port, path, body);
+        if (UNAVAILABLE.contains(response.path("code").asInt())) {
+            throw new Unavailable(name + ": " + path + ": " + response);
         }
         return response;
     }

@@ -23,7 +23,7 @@ class VersionTest {
 
     @Test
     void versionIsAboveTheLastRelease() throws IOException {
-        assertThat(Version.parse(current())).isGreaterThan(Version.parse(LastRelease.VERSION));
+        assertThat(Version.parse(current())).isGreaterThan(Version.parse(Release.LAST.version()));
     }
 
     @Test

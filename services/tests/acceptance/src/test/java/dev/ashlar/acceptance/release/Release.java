@@ -1,0 +1,42 @@
+package dev.ashlar.acceptance.release;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import dev.ashlar.launch.Programs;
+
+/**
+ * An earlier release, as {@code bin/build-release} builds it from the git history.
+ *
+ * @param version what its processes report
+ * @param variable the environment variable that names the folder of the build
+ * @param suite the suite of {@code make test} that sets the variable
+ * @param cliModule the folder of its command line within the build
+ */
+record Release(String version, String variable, String suite, String cliModule) {
+    /** Commit a94f0ffe, with data format 4. */
+    static final Release LAST = new Release("0.2.0", "ASHLAR_LAST_RELEASE", "release", "services/tools/cli");
+
+    /** Commit 2d789bd5, with data format 3. */
+    static final Release OLD = new Release("0.1.0", "ASHLAR_OLD_RELEASE", "old-release", "services/cli");
+
+    /** Its store and its coordinator. */
+    Programs services() {
+        return new Programs(home());
+    }
+
+    /** The runnable jar of its command line. The manifest puts the client on the class path. */
+    Path commandLine() {
+        return home().resolve(cliModule, "target", "ashlar.jar");
+    }
+
+    /** The root of its checkout. */
+    Path home() {
+        String folder = System.getenv().getOrDefault(variable, "");
+        if (folder.isEmpty() || !Files.isDirectory(Path.of(folder, cliModule, "target"))) {
+            throw new IllegalStateException(variable + "='" + folder + "' names no build of release " + version
+                    + ". Run `make test SUITE=" + suite + "`, or set it to the folder that bin/build-release prints.");
+        }
+        return Path.of(folder).toAbsolutePath();
+    }
+}
