@@ -292,15 +292,13 @@
         <version>3.0.0</version>
         <configuration>
           <java>
+            <!-- This step also removes unused imports. -->
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
             </palantirJavaFormat>
             <importOrder>
               <order>java|javax|jakarta,,dev.ashlar,\#</order>
             </importOrder>
-            <removeUnusedImports>
-              <engine>cleanthat-javaparser-unnecessaryimport</engine>
-            </removeUnusedImports>
           </java>
         </configuration>
       </plugin>

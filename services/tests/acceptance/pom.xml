@@ -67,6 +67,8 @@
         <configuration>
           <!-- Test classes at the same time: their processes wait more than they work. -->
           <forkCount>${acceptance.forks}</forkCount>
+          <!-- The same on every machine, with the longest classes well before the end. -->
+          <runOrder>alphabetical</runOrder>
           <skip>${acceptance.skip}</skip>
           <systemPropertyVariables combine.self="override"/>
         </configuration>

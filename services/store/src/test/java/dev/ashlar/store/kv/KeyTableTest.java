@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -384,8 +385,11 @@ class KeyTableTest {
         List<BackupItem> compact = backup(new ShardExport.Form(true, false), sizes);
 
         assertThat(plain).hasSize(7);
-        assertThat(compact.stream().sorted(Comparator.comparing(BackupItem::isOfKeyspace)))
-                .usingRecursiveFieldByFieldElementComparator()
+        assertThat(compact.stream()
+                        .sorted(Comparator.comparing(BackupItem::isOfKeyspace))
+                        .toList())
+                .usingRecursiveComparison()
+                .withEqualsForType(Arrays::equals, byte[].class)
                 .isEqualTo(plain);
         assertThat(sizes.get(0)).isGreaterThan(400_000);
         assertThat(sizes.get(1)).isLessThan(202_000);

@@ -132,7 +132,10 @@ class BackupFileTest {
                 Limits.TTL_MS_MAX);
         List<BackupItem> read = new ArrayList<>();
         readAll(backup(List.of(large)), read);
-        assertThat(read.getFirst()).usingRecursiveComparison().isEqualTo(large);
+        assertThat(read.getFirst())
+                .usingRecursiveComparison()
+                .withEqualsForType(Arrays::equals, byte[].class)
+                .isEqualTo(large);
     }
 
     /** A single changed bit anywhere makes the backup invalid. */
