@@ -12,6 +12,7 @@ BENCH_WARM_UP ?= 1
 BENCH_BURN_IN ?= 20
 BENCH_ROUNDS ?= 2
 BENCH_TARGETS ?= native,jvm,etcd
+BENCH_TRANSPORTS ?= plain,tls
 BENCH_ARGS ?=
 BENCH = ETCD="$(or $(ETCD),$(shell command -v etcd))" \
 	"$(JDK)/bin/java" -jar services/tools/benchmarks/target/ashlar-benchmarks-$(REVISION).jar
@@ -20,7 +21,7 @@ COMPARE = $(BENCH) compare --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS)
 
 # Compare JVM and native stores with etcd, into docs/benchmarks.md (BENCH_TARGETS, BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
 bench-etcd: build $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP))
-	$(COMPARE) $(BENCH_ARGS)
+	$(COMPARE) --transports $(BENCH_TRANSPORTS) $(BENCH_ARGS)
 
 # 20 kills of leaders under load: how long writes stop
 bench-leader-kill: build

@@ -6,10 +6,13 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"flag"
 	"fmt"
 	"log"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -26,6 +29,7 @@ const (
 var (
 	name       = flag.String("workload", "put", "fill, churn, or a workload of docs/benchmarks.md")
 	endpoints  = flag.String("endpoints", "", "host:port of each server, separated by commas")
+	ca         = flag.String("ca", "", "use TLS, and trust the CA in this file")
 	clients    = flag.Int("clients", 64, "requests in flight; for the workload watch, the watchers")
 	rate       = flag.Int("rate", 0, "requests of all clients in a second; 0 for a closed loop")
 	keys       = flag.Int("keys", 20000, "number of keys")
@@ -35,12 +39,21 @@ var (
 	counted    = flag.Duration("counted", 5*time.Second, "counted time")
 )
 
+// secure is nil without TLS.
+var secure *tls.Config
+
 // A request sends one request for the key with this index and waits for its response.
 type request func(key int) error
 
 func main() {
 	log.SetFlags(0)
 	flag.Parse()
+	if *ca != "" {
+		pem, err := os.ReadFile(*ca)
+		must(err)
+		secure = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: "127.0.0.1"}
+		secure.RootCAs.AppendCertsFromPEM(pem)
+	}
 	load := newWorkload(*name, strings.Split(*endpoints, ","))
 	if *name == "fill" {
 		fill(load)

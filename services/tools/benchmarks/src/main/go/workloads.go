@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"crypto/rand"
+	"crypto/tls"
 	"fmt"
 	"io"
 	"log"
@@ -19,6 +20,7 @@ const (
 	connectionsPerServer = 2
 	listedKeys           = 500
 	objectBytes          = 2048
+	objects              = 5000
 	watchWriters         = 8
 	// A prime: its multiples reach every number below a count that it does not divide.
 	fillStride = 7_368_787
@@ -43,14 +45,18 @@ func newWorkload(name string, servers []string) *workload {
 
 	connections := make([]*clientv3.Client, connectionsPerServer*len(servers))
 	for i := range connections {
-		var err error
-		connections[i], err = clientv3.New(clientv3.Config{Endpoints: []string{servers[i%len(servers)]}})
-		must(err)
+		connections[i] = connect(servers[i%len(servers)])
 		// The client connects with its first request, which must not be a counted one. This read needs no quorum.
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
-		_, err = connections[i].Get(ctx, keyName(0), clientv3.WithSerializable())
+		_, err := connections[i].Get(ctx, keyName(0), clientv3.WithSerializable())
+		for ; err != nil && ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
+			_, err = connections[i].Get(ctx, keyName(0), clientv3.WithSerializable())
+		}
 		cancel()
 		must(err)
+	}
+	if name == "objects" {
+		fillObjects(connections[0])
 	}
 	workers := *clients
 	if name == "watch" {
@@ -63,6 +69,29 @@ func newWorkload(name string, servers []string) *workload {
 		load.workers = append(load.workers, etcdRequest(name, connections[i%len(connections)], i))
 	}
 	return load
+}
+
+func connect(server string) *clientv3.Client {
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{server}, TLS: secure})
+	must(err)
+	return client
+}
+
+func objectName(index int) string { return "objects/" + keyName(index) }
+
+// fillObjects writes the objects that an earlier run has not written.
+func fillObjects(client *clientv3.Client) {
+	const batch = 100
+	found, err := client.Get(context.Background(), "objects/", clientv3.WithPrefix(), clientv3.WithCountOnly())
+	must(err)
+	for first := int(found.Count); first < objects; first += batch {
+		var puts []clientv3.Op
+		for i := range batch {
+			puts = append(puts, clientv3.OpPut(objectName((first+i)*fillStride%objects), randomText(objectBytes)))
+		}
+		_, err = client.Txn(context.Background()).Then(puts...).Commit()
+		must(err)
+	}
 }
 
 func (load *workload) watch(client *clientv3.Client) {
@@ -100,6 +129,18 @@ func etcdRequest(name string, client *clientv3.Client, worker int) request {
 		return func(key int) error {
 			first := key % (*keys - listedKeys)
 			return get(listedKeys, keyName(first), clientv3.WithRange(keyName(first+listedKeys)))
+		}
+	case "objects":
+		return func(key int) error {
+			first := key % (objects - listedKeys)
+			return get(listedKeys, objectName(first), clientv3.WithRange(objectName(first+listedKeys)))
+		}
+	case "connect":
+		return func(key int) error {
+			own := connect(client.Endpoints()[0])
+			defer own.Close()
+			_, err := own.Get(ctx, keyName(key))
+			return err
 		}
 	case "update":
 		return update(client, "registry/"+keyName(worker))
@@ -179,6 +220,9 @@ func httpWorkload(name string) (method, header string, ok bool) {
 func httpRequest(server, method, header string) request {
 	connection, err := net.Dial("tcp", server)
 	must(err)
+	if secure != nil {
+		connection = tls.Client(connection, secure)
+	}
 	responses, body := bufio.NewReader(connection), ""
 	if method == http.MethodPut {
 		body = randomText(*valueBytes)

@@ -14,6 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import dev.ashlar.bench.LoadOptions;
+import dev.ashlar.measure.process.BenchCertificates;
 import dev.ashlar.measure.process.EtcdBinary;
 import dev.ashlar.measure.process.GoLoadGenerator;
 import dev.ashlar.measure.process.Result;
@@ -41,7 +42,8 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--workloads",
             split = ",",
-            defaultValue = "put,update:64,list:16,get:64,watch:100,http-put:64,http-get:64,proxied-get:64",
+            defaultValue =
+                    "put,update:64,list:16,objects:16,get:64,connect:16,watch:100,http-put:64,http-get:64,proxied-get:64",
             description = "WORKLOAD:CLIENTS, or a workload alone, which runs with each number of --clients")
     List<String> workloads;
 
@@ -59,6 +61,14 @@ public final class Compare implements Callable<Integer> {
 
     @Option(names = "--native", description = "short for --targets native,etcd")
     boolean executables;
+
+    enum Transport {
+        PLAIN,
+        TLS
+    }
+
+    @Option(names = "--transports", split = ",", defaultValue = "PLAIN", description = "plain, tls, or both in turn")
+    List<Transport> transports;
 
     @Option(names = "--rounds", defaultValue = "2")
     int rounds;
@@ -91,21 +101,53 @@ public final class Compare implements Callable<Integer> {
         List<Load> loads = workloads.stream()
                 .flatMap(text -> Load.parse(text, clients).stream())
                 .toList();
+        int exit = 0;
+        for (Transport transport : transports) {
+            List<Load> possible = loads.stream()
+                    .filter(load -> transport == Transport.PLAIN || worksWithTls(load))
+                    .toList();
+            if (possible.size() < loads.size()) {
+                System.out.printf(
+                        "%d of %d loads are not measured with TLS, which their client lacks%n",
+                        loads.size() - possible.size(), loads.size());
+            }
+            exit |= possible.isEmpty() ? 0 : compare(possible, transport);
+        }
+        return exit;
+    }
+
+    private List<String> names() {
+        return executables ? List.of("native", Report.ETCD) : targets;
+    }
+
+    /** Only the Go program speaks TLS. */
+    private boolean worksWithTls(Load load) {
+        return names().stream()
+                .map(TargetName::parse)
+                .allMatch(target -> target.client() == TargetName.Client.SPREAD
+                        && target.shards() == 1
+                        && !new JavaLoadGenerator(options).isNeeded(target, load));
+    }
+
+    private int compare(List<Load> loads, Transport transport) throws IOException, InterruptedException {
         Path data = WorkDirectory.empty(dir == null ? home.resolve(".ashlar/bench") : dir);
         GoLoadGenerator generator = new GoLoadGenerator(
                 GoLoadGenerator.build(home, data), options.keys(), options.keyBytes(), options.valueBytes());
+        Optional<Path> tls = transport == Transport.TLS
+                ? Optional.of(BenchCertificates.create(data.resolve("tls")))
+                : Optional.empty();
         List<Contestant> running = new ArrayList<>();
         try {
-            for (String name : executables ? List.of("native", Report.ETCD) : targets) {
+            for (String name : names()) {
                 running.add(Contestant.start(
-                        name, running.size(), data.resolve(name), home, Optional.ofNullable(released)));
+                        name, running.size(), data.resolve(name), home, Optional.ofNullable(released), tls));
             }
             for (Contestant target : running) {
                 prepare(generator, target, loads);
             }
             Report report = measure(generator, running, loads);
             if (report.compares()) {
-                publish(report, data);
+                publish(report, data, tls.isPresent() ? "-tls" : "");
             }
             return report.failed() == 0 ? 0 : 1;
         } finally {
@@ -169,7 +211,7 @@ public final class Compare implements Callable<Integer> {
         return report;
     }
 
-    private void publish(Report report, Path data) throws IOException {
+    private void publish(Report report, Path data, String suffix) throws IOException {
         String text = String.format(
                 Locale.ROOT,
                 "Commit %s, etcd %s, %s. %d rounds of %d s, each after %d s of warm-up, and %d s of burn-in before all."
@@ -187,11 +229,16 @@ public final class Compare implements Callable<Integer> {
                 report.failed(),
                 report.ratios(),
                 report.memory());
-        System.out.println(text);
+        System.out.println((suffix.isEmpty() ? "Without TLS. " : "With TLS. ") + text);
+        Path documented = home.resolve("docs/benchmarks.md");
+        if (Files.exists(documented)) {
+            System.out.println(DocumentedRatios.beside(
+                    report.ratios(), MarkedPage.part(Files.readString(documented), "bench:compare" + suffix)));
+        }
         if (!"none".equals(page)) {
             Path file = page == null ? home.resolve("docs/benchmarks.md") : Path.of(page);
-            MarkedPage.write(file, "bench:compare", text);
-            Path picture = Files.writeString(file.resolveSibling("benchmarks.svg"), report.picture());
+            MarkedPage.write(file, "bench:compare" + suffix, text);
+            Path picture = Files.writeString(file.resolveSibling("benchmarks" + suffix + ".svg"), report.picture());
             System.out.println("written: " + file + ", " + picture);
         }
     }

@@ -20,12 +20,13 @@ record Contestant(String name, TargetName target, Cluster cluster) {
     private static final int PORTS_PER_CLUSTER = 200;
 
     /** Starts the cluster with this name, with empty data in {@code directory} and the ports of {@code position}. */
-    static Contestant start(String name, int position, Path directory, Path home, Optional<Path> released)
+    static Contestant start(
+            String name, int position, Path directory, Path home, Optional<Path> released, Optional<Path> tls)
             throws InterruptedException {
         TargetName target = TargetName.parse(name);
         if (target.isEtcd()) {
             int port = ETCD_PORT + position * PORTS_PER_CLUSTER;
-            return new Contestant(name, target, EtcdCluster.start(EtcdBinary.require(), directory, 3, port));
+            return new Contestant(name, target, EtcdCluster.start(EtcdBinary.require(), directory, 3, port, tls));
         }
         String kind = target.kind();
         int shards = target.shards();
@@ -36,10 +37,10 @@ record Contestant(String name, TargetName target, Cluster cluster) {
             if (kind.equals("released")) {
                 options = options(old, directory, shards, port);
             } else {
-                AshlarCluster.start(options(old, directory, shards, port)).close();
+                AshlarCluster.start(options(old, directory, shards, port), tls).close();
             }
         }
-        AshlarCluster cluster = AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options);
+        AshlarCluster cluster = AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options, tls);
         return new Contestant(name, target, cluster);
     }
 

@@ -15,8 +15,8 @@ import dev.ashlar.bench.load.Workload;
  */
 record Load(String workload, int clients) {
     /** The workloads of the Go program in {@code src/main/go}. */
-    private static final List<String> OF_GO =
-            List.of("put", "update", "list", "get", "watch", "http-put", "http-get", "proxied-get");
+    private static final List<String> OF_GO = List.of(
+            "put", "update", "list", "objects", "get", "connect", "watch", "http-put", "http-get", "proxied-get");
 
     private static final List<String> WORKLOADS = Stream.concat(
                     OF_GO.stream(), Stream.of("mixed", "txn", "lock", "load", "http-mixed", "http-txn", "http-lock"))

@@ -109,19 +109,26 @@ public final class AshlarCluster implements Cluster {
     }
 
     private final Options options;
+    private final Optional<Path> tls;
     private final ClusterPlan plan;
     private final HttpClient http = HttpClient.newHttpClient();
     private final List<LocalProcess> stores = new ArrayList<>();
     private final List<LocalProcess> coordinators = new ArrayList<>();
 
-    private AshlarCluster(Options options) {
+    private AshlarCluster(Options options, Optional<Path> tls) {
+        this.tls = tls;
         this.options = options;
         this.plan = options.plan();
     }
 
     /** Starts everything and returns when every shard has a leader. */
     public static AshlarCluster start(Options options) throws InterruptedException {
-        AshlarCluster cluster = new AshlarCluster(options);
+        return start(options, Optional.empty());
+    }
+
+    /** With certificates, returns when the stores are ready: only their management port is open to plain HTTP. */
+    public static AshlarCluster start(Options options, Optional<Path> tls) throws InterruptedException {
+        AshlarCluster cluster = new AshlarCluster(options, tls);
         cluster.closeAtExit();
         for (Service service : Service.values()) {
             List<String> command = options.command(service);
@@ -132,7 +139,7 @@ public final class AshlarCluster implements Cluster {
             }
         }
         cluster.awaitLeaders(START_LIMIT);
-        if (options.etcdApi()) {
+        if (options.etcdApi() && tls.isEmpty()) {
             Waiting.until("etcd's API", START_LIMIT, () -> cluster.etcdMembers().stream()
                     .allMatch(store -> HttpProbe.post(
                                             "http://" + store.getHostString() + ":" + store.getPort() + "/v3/kv/range",
@@ -149,6 +156,10 @@ public final class AshlarCluster implements Cluster {
         if (options.etcdApi() && service == Service.STORE) {
             environment.put("ASHLAR_ETCD_PORT", Integer.toString(options.etcdPort(ordinal)));
         }
+        tls.ifPresent(certificates -> {
+            environment.replaceAll((_, value) -> value.replace("http://", "https://"));
+            environment.put("ASHLAR_TLS_DIR", certificates.toString());
+        });
         String name = service.name(ordinal);
         List<String> limited = options.limit()
                 .filter(_ -> service == Service.STORE)
@@ -168,7 +179,7 @@ public final class AshlarCluster implements Cluster {
     private boolean ready() {
         boolean up = IntStream.range(0, plan.stores())
                 .allMatch(i -> HttpProbe.get(readyUri(i)).status() == 200);
-        return up && leaders().complete();
+        return up && (tls.isPresent() || leaders().complete());
     }
 
     /** The readiness address of store {@code i}. */
@@ -225,6 +236,11 @@ public final class AshlarCluster implements Cluster {
     public List<LocalProcess> processes() {
         return java.util.stream.Stream.concat(coordinators.stream(), stores.stream())
                 .toList();
+    }
+
+    @Override
+    public Optional<Path> tls() {
+        return tls;
     }
 
     @Override

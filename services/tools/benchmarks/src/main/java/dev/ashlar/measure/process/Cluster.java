@@ -2,6 +2,7 @@ package dev.ashlar.measure.process;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 import dev.ashlar.bench.load.ProcessStat;
 import dev.ashlar.launch.LocalProcess;
@@ -13,6 +14,9 @@ public interface Cluster extends AutoCloseable {
 
     /** Where their data is. */
     Path dir();
+
+    /** The directory of their {@link BenchCertificates}; empty without TLS. */
+    Optional<Path> tls();
 
     /** The ids of all processes, for {@link ProcessStat}. */
     default List<Long> pids() {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -23,11 +24,16 @@ import dev.ashlar.launch.LocalProcess;
  */
 public final class EtcdCluster implements Cluster {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
+    /** With TLS, the health of a member is on a plain port this far above its client port. */
+    private static final int HEALTH_PORTS = 50;
+
     private final Path dir;
+    private final Optional<Path> tls;
     private final List<LocalProcess> processes = new ArrayList<>();
     private final List<InetSocketAddress> members;
 
-    private EtcdCluster(Path dir, List<InetSocketAddress> members) {
+    private EtcdCluster(Path dir, Optional<Path> tls, List<InetSocketAddress> members) {
+        this.tls = tls;
         this.dir = dir;
         this.members = members;
     }
@@ -37,19 +43,27 @@ public final class EtcdCluster implements Cluster {
      * when all are healthy.
      */
     public static EtcdCluster start(Path binary, Path dir, int size, int basePort) throws InterruptedException {
+        return start(binary, dir, size, basePort, Optional.empty());
+    }
+
+    /** With certificates, clients use TLS and peers mutual TLS. */
+    public static EtcdCluster start(Path binary, Path dir, int size, int basePort, Optional<Path> tls)
+            throws InterruptedException {
+        String host = tls.isPresent() ? "https://127.0.0.1:" : "http://127.0.0.1:";
         EtcdCluster cluster = new EtcdCluster(
                 dir,
+                tls,
                 IntStream.range(0, size)
                         .mapToObj(i -> Loopback.port(basePort + i))
                         .toList());
         cluster.closeAtExit();
         String initial = IntStream.range(0, size)
-                .mapToObj(i -> "etcd-" + i + "=http://127.0.0.1:" + (basePort + 100 + i))
+                .mapToObj(i -> "etcd-" + i + "=" + host + (basePort + 100 + i))
                 .collect(Collectors.joining(","));
         for (int i = 0; i < size; i++) {
-            String client = "http://127.0.0.1:" + (basePort + i);
-            String peer = "http://127.0.0.1:" + (basePort + 100 + i);
-            List<String> command = List.of(
+            String client = host + (basePort + i);
+            String peer = host + (basePort + 100 + i);
+            List<String> command = new ArrayList<>(List.of(
                     binary.toString(),
                     "--name=etcd-" + i,
                     "--data-dir=" + dir.resolve("etcd-" + i).toAbsolutePath(),
@@ -61,7 +75,10 @@ public final class EtcdCluster implements Cluster {
                     "--initial-cluster-token=bench",
                     "--log-level=error",
                     "--quota-backend-bytes=8589934592",
-                    "--snapshot-count=100000");
+                    "--snapshot-count=100000"));
+            if (tls.isPresent()) {
+                command.addAll(tlsFlags(tls.get(), basePort + i));
+            }
             LocalProcess process = new LocalProcess("etcd-" + i, command, Map.of(), dir.resolve("etcd-" + i + ".log"));
             process.start();
             cluster.processes.add(process);
@@ -70,9 +87,23 @@ public final class EtcdCluster implements Cluster {
         return cluster;
     }
 
+    /** With another port for HTTP, etcd serves gRPC over TLS by its faster server. */
+    private static List<String> tlsFlags(Path certificates, int port) {
+        return List.of(
+                "--cert-file=" + certificates.resolve("tls.crt"),
+                "--key-file=" + certificates.resolve("tls.key"),
+                "--peer-cert-file=" + certificates.resolve("tls.crt"),
+                "--peer-key-file=" + certificates.resolve("tls.key"),
+                "--peer-trusted-ca-file=" + certificates.resolve("ca.crt"),
+                "--peer-client-cert-auth",
+                "--listen-client-http-urls=https://127.0.0.1:" + (port + HEALTH_PORTS / 2),
+                "--listen-metrics-urls=http://127.0.0.1:" + (port + HEALTH_PORTS));
+    }
+
     private boolean healthy() {
         requireAlive();
         return members.stream()
+                .map(m -> tls.isPresent() ? Loopback.port(m.getPort() + HEALTH_PORTS) : m)
                 .allMatch(m -> HttpProbe.get(uri(m) + "/health").body().contains("\"true\""));
     }
 
@@ -106,6 +137,11 @@ public final class EtcdCluster implements Cluster {
     @Override
     public List<LocalProcess> processes() {
         return processes;
+    }
+
+    @Override
+    public Optional<Path> tls() {
+        return tls;
     }
 
     @Override

@@ -68,6 +68,12 @@ public record GoLoadGenerator(Path program, int keys, int keyBytes, int valueByt
                         program.toString(),
                         "-workload=" + job.workload(),
                         "-clients=" + job.clients(),
+                        "-ca="
+                                + job.cluster()
+                                        .tls()
+                                        .map(directory ->
+                                                directory.resolve("ca.crt").toString())
+                                        .orElse(""),
                         "-rate=" + job.perSecond(),
                         "-keys=" + keys,
                         "-key-bytes=" + keyBytes,

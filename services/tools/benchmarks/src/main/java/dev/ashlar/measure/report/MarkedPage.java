@@ -26,6 +26,13 @@ public final class MarkedPage {
         return page.substring(0, from) + part + page.substring(to + end.length());
     }
 
+    /** The part {@code name} of a page; empty when the page has none. */
+    public static String part(String page, String name) {
+        int from = page.indexOf("<!-- " + name + ":begin -->");
+        int to = page.indexOf("<!-- " + name + ":end -->");
+        return from < 0 || to < from ? "" : page.substring(from, to);
+    }
+
     /** Replaces the part in a file, with its text wrapped; creates the file when it is missing. */
     public static void write(Path file, String name, String content) throws IOException {
         String page = Files.exists(file) ? Files.readString(file) : "# Benchmarks\n";

@@ -29,6 +29,19 @@ class ReportTest {
     }
 
     @Test
+    void eachRatioStandsBesideTheDocumentedOne() {
+        report.add(PUT, "native", new Result(1, 1, 1_000, 0, 1, 1), 0);
+        report.add(PUT, "etcd", new Result(1, 1, 1_000, 0, 1, 1), 0);
+        String documented = report.ratios();
+
+        report.add(PUT, "native", new Result(1, 1, 1_000, 0, 1, 9), 0);
+
+        assertThat(DocumentedRatios.beside(report.ratios(), documented)).contains("| 5.00× (1.00×) |");
+        assertThat(DocumentedRatios.beside(report.ratios(), documented.replace("native", "jvm")))
+                .contains("| 5.00× |");
+    }
+
+    @Test
     void thePictureHasBarsInProportion() {
         report.add(PUT, "native", new Result(1, 1, 4_000, 0, 1, 1), 0);
         report.add(PUT, "etcd", new Result(1, 1, 1_000, 0, 1, 0.5), 0);
