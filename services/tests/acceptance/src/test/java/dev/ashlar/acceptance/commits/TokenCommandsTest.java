@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -69,6 +70,24 @@ class TokenCommandsTest {
         assertThat(read("cluster/backup-token") + read("cluster/peer-token")).isEqualTo(ofJobs);
         ok("make-tokens --remove secret shop | sh");
         assertThat(tokens().get("odd").findValue("prefix").asText()).isEqualTo("a\"{\\:ü ");
+    }
+
+    /** In release 0.1.0 this call revoked the token of alice. */
+    @Test
+    void aCallThatOnlyOmitsATokenFails() throws Exception {
+        Ended ended = run("make-tokens secret admin:admin | sh");
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.text()).contains("stay valid: alice.", "--remove", "--replace-all", "--add");
+        assertThat(ok("make-tokens --add secret admin:admin | sh")).doesNotContain("warning");
+        assertThat(tokens()).isEqualTo(first);
+    }
+
+    @Test
+    void otherCallsWithoutAnOptionNameTheTokensThatStayValid() throws Exception {
+        for (String wanted : List.of("admin:admin alice:write:app/", "new:read")) {
+            assertThat(ok("make-tokens secret " + wanted)).contains("stay valid: admin, alice, gate, backup.");
+        }
     }
 
     /** Release 0.1.0 has accepted this form. */
