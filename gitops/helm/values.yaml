@@ -88,6 +88,12 @@ backup:
     enabled: false
     secret: ashlar-s3
   # These apply to the restore Job, too.
+  serviceAccount:
+    # An account for the Jobs alone, to which a cloud identity can be bound. Otherwise they run as `store`.
+    create: false
+    # Defaults to `backup`. Without `create`, names an existing account.
+    name:
+    annotations: {}
   env: {}
   resources:
     requests: {cpu: 50m, memory: 96Mi}

@@ -23,7 +23,7 @@ metadata:
   {{- include "ashlar.podMetadata" (list $backup (dict "app.kubernetes.io/name" "store-backup")) | nindent 2 }}
 spec:
   restartPolicy: Never
-  serviceAccountName: store
+  serviceAccountName: {{ include "ashlar.jobAccount" $root }}
   automountServiceAccountToken: false
   {{- include "ashlar.pod" (list $root $backup) | nindent 2 }}
   containers:
@@ -65,7 +65,33 @@ spec:
     {{- end }}
 {{- end }}
 
+{{- define "ashlar.jobAccount" }}
+{{- $account := .Values.backup.serviceAccount | default dict }}
+{{- $account.name | default ($account.create | default false | ternary "backup" "store") | quote }}
+{{- end }}
+
 {{- if (.Values.backup).enabled }}
+{{- $account := .Values.backup.serviceAccount | default dict }}
+{{- if $account.create }}
+{{- if has $account.name (list "store" "coordinator") }}
+{{- fail "backup.serviceAccount.name is the account of a service: choose another name" }}
+{{- end }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ include "ashlar.jobAccount" . }}
+  namespace: {{ quote .Release.Namespace }}
+  {{- with $account.annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
+automountServiceAccountToken: false
+{{- with .Values.image.pullSecret }}
+imagePullSecrets: [{name: {{ quote . }}}]
+{{- end }}
+---
+{{- else if $account.annotations }}
+{{- fail "backup.serviceAccount.annotations needs backup.serviceAccount.create=true" }}
+{{- end }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

@@ -94,6 +94,25 @@ class ChartTest {
     }
 
     @Test
+    void jobsCanHaveAnIdentityThatTheStoresDoNotShare() throws Exception {
+        String values = "{zoneSpread: true, image: {pullSecret: ashlar-pull}, restore: {enabled: true},"
+                + " backup: {enabled: true, serviceAccount: {ACCOUNT}}}";
+        assertSame(
+                helm(values.replace("ACCOUNT", "create: true")),
+                overlays("environments/recovery", "pull-secret", "backup/identity pull-secret"));
+
+        Rendering named = helm(values.replace("ACCOUNT", "create: true, name: night, annotations: {role: writer}"));
+
+        assertThat(named.only("ServiceAccount/night")
+                        .at("/metadata/annotations/role")
+                        .asText())
+                .isEqualTo("writer");
+        assertThat(List.of("CronJob/backup", "Job/restore", "StatefulSet/store"))
+                .map(name -> named.only(name).findValue("serviceAccountName").asText())
+                .containsExactly("night", "night", "store");
+    }
+
+    @Test
     void jobsWithoutOptionsEqualThoseOfTheEnvironmentRecovery() throws Exception {
         assertSame(
                 helm("{zoneSpread: true, backup: {enabled: true}, restore: {enabled: true}}"),

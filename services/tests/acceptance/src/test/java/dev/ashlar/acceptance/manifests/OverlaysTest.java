@@ -45,6 +45,7 @@ class OverlaysTest {
             "keyspaces",
             "monitoring",
             "backup/s3",
+            "backup/identity",
             "restore/s3",
             "restore/tls");
 

@@ -1,0 +1,13 @@
+# Runs the backup and restore Jobs as the service account `backup`, for a cloud identity that the stores do not share
+# (docs/operations/backup.md). List it before the component pull-secret.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+  - account.yaml
+patches:
+  - target: {kind: CronJob, name: backup}
+    patch: |
+      - {op: replace, path: /spec/jobTemplate/spec/template/spec/serviceAccountName, value: backup}
+  - target: {kind: Job, name: restore}
+    patch: |
+      - {op: replace, path: /spec/template/spec/serviceAccountName, value: backup}
