@@ -27,6 +27,8 @@ import dev.ashlar.common.memory.Resource;
  *   <li>A Content-Length above the limit is refused before a byte is read; a chunked body as soon as it is longer.
  *   <li>The memory for the body and its parsed form is reserved first, and stays reserved until the response ends. A request
  *       with a Content-Length waits for room, and a chunked one is refused without room.
+ *   <li>A slow body gives back the memory for what has not arrived, and reserves it chunk by chunk. If a chunk finds no room,
+ *       the request waits again. It holds memory meanwhile, so only the time limit of that wait prevents a deadlock.
  *   <li>A body that ends early, or a client that goes away, leaves nothing behind: neither callback is called.
  * </ol>
  *
@@ -39,8 +41,18 @@ final class BodyReader {
     private static final int BODY_COPIES = 3;
     /** What Netty and Vert.x read ahead for a request that is paused. */
     private static final int READ_AHEAD_BYTES = 128 << 10;
-    /** A client that sends less than this in some seconds has stalled. */
-    private static final int PROGRESS_BYTES = 16 << 10;
+    /** A body up to this size usually arrives in one chunk, and is not watched before that. */
+    private static final int SMALL_BYTES = 16 << 10;
+
+    /** A body is slow if less than this arrives in {@link #PACE_MS}. */
+    private static final int PACE_BYTES = 64 << 10;
+
+    private static final long PACE_MS = 500;
+
+    /** A body has stalled unless it grows by this fraction in some seconds, so that a trickle cannot hold much memory. */
+    private static final int PROGRESS_DIVISOR = 512;
+
+    private static final long NO_TIMER = -1;
 
     private final Vertx vertx;
     private final int valueBytesMax;
@@ -96,6 +108,9 @@ final class BodyReader {
         private Buffer buffer;
 
         private int length;
+        private long receivedAtProgress;
+        private long paceTimer = NO_TIMER;
+        private boolean isSlow;
         private boolean isEvictable;
         private boolean isOver;
 
@@ -124,10 +139,11 @@ final class BodyReader {
             Account account = ConnectionMemory.of(request).account();
             long amount = (long) copies * length;
             account.tryReserve(Resource.REQUEST_BYTES, amount)
-                    .ifPresentOrElse(this::receive, () -> await(account, amount));
+                    .ifPresentOrElse(this::receive, () -> await(amount, this::receive));
         }
 
-        private void await(Account account, long amount) {
+        private void await(long amount, Consumer<Reservation> granted) {
+            Account account = ConnectionMemory.of(request).account();
             Optional<Reservation> readAhead =
                     account.tryReserve(Resource.SESSION_BYTES, Math.min(length, READ_AHEAD_BYTES));
             if (readAhead.isEmpty()) {
@@ -138,11 +154,11 @@ final class BodyReader {
             Future<Reservation> reserved = MemoryWait.reserve(account, Resource.REQUEST_BYTES, amount);
             reserved.onComplete(done -> {
                 readAhead.get().close();
-                if (request.response().closed()) {
+                if (isOver || request.response().closed()) {
                     reserved.onSuccess(Reservation::close);
                     return;
                 }
-                reserved.onSuccess(this::receive).onFailure(late -> stop(MemoryWait.refusal()));
+                reserved.onSuccess(granted::accept).onFailure(late -> stop(MemoryWait.refusal()));
                 request.resume();
             });
         }
@@ -150,13 +166,41 @@ final class BodyReader {
         private void receive(Reservation reserved) {
             memory = reserved;
             ConnectionMemory.of(request).holdUntilEnd(reserved);
-            if (length > PROGRESS_BYTES) {
+            if (length > SMALL_BYTES) {
                 evictWhenStalled();
+                watchPace();
             }
             invite(request);
             request.exceptionHandler(broken -> drop());
             request.handler(this::more);
             request.endHandler(end -> end());
+        }
+
+        private int received() {
+            return buffer == null ? 0 : buffer.length();
+        }
+
+        private void watchPace() {
+            int before = received();
+            paceTimer = vertx.setTimer(PACE_MS, fired -> {
+                if (received() - before >= PACE_BYTES) {
+                    watchPace();
+                } else {
+                    isSlow = true;
+                    buffer = buffer == null ? null : Buffer.buffer(received()).appendBuffer(buffer);
+                    memory.resize((long) copies * received());
+                }
+            });
+        }
+
+        /** The client cannot send while its request waits, which is no stall. */
+        private void awaitRest() {
+            memory.keep();
+            await((long) copies * length - memory.amount(), rest -> {
+                memory.absorb(rest);
+                evictWhenStalled();
+                watchPace();
+            });
         }
 
         private void evictWhenStalled() {
@@ -172,22 +216,31 @@ final class BodyReader {
             if (isOver) {
                 return;
             }
-            int before = buffer == null ? 0 : buffer.length();
-            long received = (long) before + chunk.length();
+            long received = (long) received() + chunk.length();
             long missing = copies * received - memory.amount();
             if (received > bytesMax) {
                 stop(tooLarge());
-            } else if (missing > 0 && !memory.tryGrow(missing)) {
-                stop(MemoryWait.refusal());
-            } else if (received == length && buffer == null) {
-                buffer = chunk;
+            } else if (missing <= 0 || memory.tryGrow(missing)) {
+                append(chunk);
+            } else if (isSlow) {
+                append(chunk);
+                awaitRest();
             } else {
-                buffer = (buffer == null ? Buffer.buffer(length) : buffer).appendBuffer(chunk);
-                if (!isEvictable) {
-                    evictWhenStalled();
-                } else if (before / PROGRESS_BYTES != received / PROGRESS_BYTES) {
-                    memory.progressed();
-                }
+                stop(MemoryWait.refusal());
+            }
+        }
+
+        private void append(Buffer chunk) {
+            if (buffer == null && chunk.length() == length) {
+                buffer = chunk;
+                return;
+            }
+            buffer = (buffer == null ? Buffer.buffer(isSlow ? 0 : length) : buffer).appendBuffer(chunk);
+            if (!isEvictable) {
+                evictWhenStalled();
+            } else if (received() - receivedAtProgress > receivedAtProgress / PROGRESS_DIVISOR) {
+                receivedAtProgress = received();
+                memory.progressed();
             }
         }
 
@@ -212,6 +265,9 @@ final class BodyReader {
         private void drop() {
             isOver = true;
             buffer = null;
+            if (paceTimer != NO_TIMER) {
+                vertx.cancelTimer(paceTimer);
+            }
         }
 
         private ApiException tooLarge() {
