@@ -378,6 +378,8 @@ paths:
           $ref: "#/components/responses/forbidden"
         "405":
           $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
         "429":
           $ref: "#/components/responses/later"
         "500":

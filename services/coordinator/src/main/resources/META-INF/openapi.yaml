@@ -202,6 +202,7 @@ paths:
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
         '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
         '429': {$ref: '#/components/responses/later'}
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}

@@ -3,8 +3,10 @@ package dev.ashlar.coordinator.control;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.membership.Observed;
@@ -44,10 +46,14 @@ public final class FinalizeChecks {
 
     /** The stores that report too little disk space for the migration to the next data format, by name. */
     static List<String> storesWithoutSpace(ClusterState state, Observed observed) {
+        return storesReporting(state, observed, why -> !why.isEmpty() && !why.contains(ShardFormat.QUOTA_REACHED));
+    }
+
+    private static List<String> storesReporting(ClusterState state, Observed observed, Predicate<String> obstacle) {
         return state.presentStores().stream()
                 .filter(store -> observed.store(store.id()).stream()
                         .flatMap(seen -> seen.replicas().values().stream())
-                        .anyMatch(replica -> !replica.data().migration().isEmpty()))
+                        .anyMatch(replica -> obstacle.test(replica.data().migration())))
                 .map(store -> store.id().name())
                 .toList();
     }
@@ -61,6 +67,18 @@ public final class FinalizeChecks {
                     "the migration to the new data format needs twice the size of the largest shard as free disk space,"
                             + " and these stores have less: " + String.join(", ", stores)
                             + ". Nothing was changed; grow their volumes first");
+        }
+    }
+
+    /** Throws {@code conflict} if puts of {@code /v1/kv} that succeed now would be refused after the migration. */
+    static void requireQuota(ClusterState state, Observed observed) {
+        if (!storesReporting(state, observed, why -> why.contains(ShardFormat.QUOTA_REACHED))
+                .isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    ShardFormat.QUOTA_REACHED
+                            + ", which the new data format also applies to /v1/kv. Nothing was changed; raise the quota with"
+                            + " `ashlar keyspace create default --quota SIZE`, or remove it with `--quota 0`");
         }
     }
 

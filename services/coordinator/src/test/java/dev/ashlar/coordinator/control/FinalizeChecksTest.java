@@ -64,6 +64,17 @@ class FinalizeChecksTest {
                 .doesNotThrowAnyException();
     }
 
+    @Test
+    void aFullQuotaRefusesFinalizeAndIsNotTakenForAFullDisk() {
+        Observed full = observed(Map.of(id("a"), reporting("leader", "waits: " + ShardFormat.QUOTA_REACHED)));
+
+        assertThatThrownBy(() -> FinalizeChecks.requireQuota(old, full))
+                .hasMessageContainingAll("Nothing was changed", "--quota");
+        assertThat(FinalizeChecks.storesWithoutSpace(old, full)).isEmpty();
+        assertThatCode(() -> FinalizeChecks.requireQuota(old, observed(Map.of(id("a"), reporting("leader", "waits")))))
+                .doesNotThrowAnyException();
+    }
+
     private static Observed observed(Map<StoreId, StoreSeen> stores) {
         return new Observed(0, stores, Map.of(), Map.of(), Map.of());
     }

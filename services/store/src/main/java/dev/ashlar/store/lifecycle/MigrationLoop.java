@@ -15,6 +15,7 @@ import io.quarkus.runtime.StartupEvent;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Migration;
@@ -24,6 +25,7 @@ import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.kv.KeyTableStatus;
 import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.kv.MigrationQuota;
 import dev.ashlar.store.kv.MigrationSpace;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.ExpiryLoop;
@@ -36,8 +38,8 @@ import dev.ashlar.store.replica.RoundResults;
  * proposes one bounded step at a time. The progress is a row of the shard, so the next leader continues where this one stopped.
  * A new shard has no keys, and needs one step.
  *
- * <p>Until the cluster is finalized, every replica reports whether it lacks the disk space, and the coordinators then refuse to
- * finalize. The leader checks its own space again before the first step.
+ * <p>Until the cluster is finalized, every replica reports whether it lacks the disk space or the quota, and the coordinators
+ * then refuse to finalize. The leader checks its own space again before the first step.
  */
 @Singleton
 class MigrationLoop {
@@ -49,6 +51,7 @@ class MigrationLoop {
     private final ClusterMap map;
     private final Path dataDir;
     private final long freeBytesMin;
+    private final MigrationQuota quota = new MigrationQuota();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("migration").factory());
 
@@ -90,7 +93,8 @@ class MigrationLoop {
         }
         for (Replica replica : replicas.all()) {
             try {
-                shortage(replica)
+                boolean isFull = map.shards() == 1 && quota.isReached(replica.kv());
+                (isFull ? Optional.of(ShardFormat.QUOTA_REACHED) : shortage(replica))
                         .ifPresentOrElse(why -> hold(replica, why), () -> replicas.holdMigration(replica.shard(), ""));
             } catch (IOException | RuntimeException failed) {
                 LOG.debugf(failed, "shard %d: the free space was not checked", replica.shard());
