@@ -41,6 +41,9 @@ public final class FakeS3 implements AutoCloseable {
 
     public FakeS3() {
         System.setProperty("aws.disableEc2Metadata", "true");
+        // Tests must not read the profiles of the machine.
+        System.setProperty("aws.configFile", "/dev/null");
+        System.setProperty("aws.sharedCredentialsFile", "/dev/null");
         try {
             server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         } catch (IOException e) {
@@ -57,9 +60,14 @@ public final class FakeS3 implements AutoCloseable {
     /** The settings of a Job whose backups are in the folder {@code team a}. */
     public Map<String, String> settings() {
         return new HashMap<>(Map.of(
-                "ASHLAR_S3_URL", url() + "/bucket/team%20a/",
-                "AWS_ACCESS_KEY_ID", "tester\n",
-                "AWS_SECRET_ACCESS_KEY", "secret"));
+                "ASHLAR_S3_URL",
+                url() + "/bucket/team%20a/",
+                "AWS_ACCESS_KEY_ID",
+                "tester\n",
+                "AWS_SECRET_ACCESS_KEY",
+                "secret",
+                "AWS_EC2_METADATA_DISABLED",
+                "true"));
     }
 
     public static Fault error(int status, String code) {

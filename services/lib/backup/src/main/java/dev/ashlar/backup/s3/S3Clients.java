@@ -3,7 +3,6 @@ package dev.ashlar.backup.s3;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.TrustManager;
@@ -16,6 +15,9 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -25,7 +27,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.Tls;
 
-/** Builds a client of the AWS SDK from environment variables. */
+/** Builds a client of the AWS SDK from environment variables and the AWS profile. */
 final class S3Clients {
     private static final int ATTEMPTS = 6;
     private static final int TEMPORARY_REDIRECT = 307;
@@ -35,23 +37,27 @@ final class S3Clients {
 
     /** @param stall how long a response may send nothing before its request is retried */
     static S3Client of(S3Location location, Map<String, String> environment, Duration stall) throws IOException {
-        Optional<URI> server = location.server().isPresent() ? location.server() : server(environment);
+        AwsSettings settings = new AwsSettings(environment);
+        Optional<URI> server = location.server().isPresent() ? location.server() : settings.endpoint();
+        int attempts = settings.attempts().orElse(ATTEMPTS);
         S3ClientBuilder client = S3Client.builder()
-                .region(Region.of(
-                        first(environment, "AWS_REGION", "AWS_DEFAULT_REGION").orElse("us-east-1")))
-                .credentialsProvider(credentials(environment))
-                .httpClientBuilder(http(server.map(URI::getScheme).orElse("https"), environment, stall))
+                .region(Region.of(settings.setting("region", "AWS_REGION", "AWS_DEFAULT_REGION")
+                        .orElse("us-east-1")))
+                .credentialsProvider(credentials(settings))
+                .forcePathStyle(settings.usesPathStyle(server.isPresent()))
+                .httpClient(http(server.map(URI::getScheme).orElse("https"), settings, stall))
                 // Parts carry Content-MD5, which satisfies Object Lock. Many S3-compatible servers reject the SDK's
                 // default, a checksum in the trailer of a chunked body. A backup verifies itself when it is read.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
-                .overrideConfiguration(all -> all.retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                        .maxAttempts(ATTEMPTS)
-                        .retryOnException(S3Clients::isTemporaryRedirect)
-                        .build()));
+                .overrideConfiguration(all -> all.defaultProfileName(settings.profile())
+                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                                .maxAttempts(attempts)
+                                .retryOnException(S3Clients::isTemporaryRedirect)
+                                .build()));
         return server.isPresent()
-                ? client.endpointOverride(server.get()).forcePathStyle(true).build()
+                ? client.endpointOverride(server.get()).build()
                 : client.crossRegionAccessEnabled(true).build();
     }
 
@@ -60,24 +66,18 @@ final class S3Clients {
         return failure instanceof S3Exception refused && refused.statusCode() == TEMPORARY_REDIRECT;
     }
 
-    private static Optional<URI> server(Map<String, String> environment) throws IOException {
-        Optional<String> text = first(environment, "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
-        if (text.isPresent() && S3Location.url(text.get()).isEmpty()) {
-            throw new IOException("AWS_ENDPOINT_URL is not a URL such as https://s3.example.com: " + text.get());
-        }
-        return text.flatMap(S3Location::url);
-    }
-
     /** A fixed key if there is one; otherwise the SDK's chain: web identity, profile, container, instance. */
-    private static AwsCredentialsProvider credentials(Map<String, String> environment) throws IOException {
-        Optional<String> id = first(environment, "AWS_ACCESS_KEY_ID");
-        Optional<String> secret = first(environment, "AWS_SECRET_ACCESS_KEY");
-        Optional<String> token = first(environment, "AWS_SESSION_TOKEN");
+    private static AwsCredentialsProvider credentials(AwsSettings settings) throws IOException {
+        Optional<String> id = settings.variable("AWS_ACCESS_KEY_ID");
+        Optional<String> secret = settings.variable("AWS_SECRET_ACCESS_KEY");
+        Optional<String> token = settings.variable("AWS_SESSION_TOKEN");
         if (id.isPresent() != secret.isPresent()) {
             throw new IOException("set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither");
         }
         if (id.isEmpty()) {
-            return DefaultCredentialsProvider.builder().build();
+            return DefaultCredentialsProvider.builder()
+                    .profileName(settings.profile())
+                    .build();
         }
         return StaticCredentialsProvider.create(
                 token.isPresent()
@@ -85,30 +85,39 @@ final class S3Clients {
                         : AwsBasicCredentials.create(id.get(), secret.get()));
     }
 
-    private static UrlConnectionHttpClient.Builder http(String scheme, Map<String, String> environment, Duration stall)
-            throws IOException {
+    private static SdkHttpClient http(String scheme, AwsSettings settings, Duration stall) throws IOException {
         UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
                 .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(stall)
-                // The scheme chooses between HTTPS_PROXY and HTTP_PROXY.
-                .proxyConfiguration(proxy -> proxy.scheme(scheme));
-        Optional<String> caFile = first(environment, "ASHLAR_S3_CA_FILE");
+                .socketTimeout(stall);
+        Optional<String> caFile = settings.setting("ca_bundle", "ASHLAR_S3_CA_FILE", "AWS_CA_BUNDLE");
         if (caFile.isPresent()) {
             try {
                 TrustManager[] trust = Tls.trustManagers(caFile.get());
                 http.tlsTrustManagersProvider(() -> trust);
             } catch (AshlarException unusable) {
-                throw new IOException("ASHLAR_S3_CA_FILE: " + unusable.detail(), unusable);
+                throw new IOException(
+                        "ASHLAR_S3_CA_FILE, AWS_CA_BUNDLE or the profile's ca_bundle: " + unusable.detail(), unusable);
             }
         }
-        return http;
+        return new ProxyRouter(
+                new NoProxy(settings.variable("no_proxy", "NO_PROXY").orElse("")),
+                http.proxyConfiguration(proxy -> proxy.scheme(scheme).useEnvironmentVariablesValues(false))
+                        .build(),
+                // The scheme chooses between HTTPS_PROXY and HTTP_PROXY.
+                http.proxyConfiguration(proxy -> proxy.scheme(scheme)).build());
     }
 
-    /** The first variable that is set. A value from a Secret often ends with a line break, which is removed. */
-    private static Optional<String> first(Map<String, String> environment, String... names) {
-        return Arrays.stream(names)
-                .map(name -> environment.getOrDefault(name, "").strip())
-                .filter(value -> !value.isEmpty())
-                .findFirst();
+    /** Applies {@code NO_PROXY} to each request. The SDK itself matches only whole host names and patterns with {@code *}. */
+    private record ProxyRouter(NoProxy noProxy, SdkHttpClient direct, SdkHttpClient proxied) implements SdkHttpClient {
+        @Override
+        public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+            return (noProxy.includes(request.httpRequest().host()) ? direct : proxied).prepareRequest(request);
+        }
+
+        @Override
+        public void close() {
+            direct.close();
+            proxied.close();
+        }
     }
 }

@@ -15,8 +15,8 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * A multipart upload as a stream. Closing it before {@link #complete} aborts it, so that no partial backup becomes an
- * object. Memory: one part. Not thread-safe.
+ * A multipart upload as a stream. Closing it before {@link #complete} aborts it, and so do SIGINT and
+ * SIGTERM: S3 would store and bill the parts forever. Memory: one part. Only {@link #close} is thread-safe.
  */
 public final class Upload extends OutputStream {
     private static final int PART_BYTES = 8 << 20;
@@ -24,6 +24,9 @@ public final class Upload extends OutputStream {
     private static final int PARTS_OF_ONE_SIZE = 1_000;
     /** The socket timeout applies to reads alone; this one ends an attempt whose server stopped reading. */
     private static final Duration PART_TIMEOUT = Duration.ofMinutes(5);
+
+    /** Shorter than the grace period of a pod. */
+    private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(20);
 
     private static final String MEDIA_TYPE = "application/vnd.ashlar.backup";
 
@@ -33,9 +36,10 @@ public final class Upload extends OutputStream {
     private final String address;
     private final String id;
     private final List<CompletedPart> parts = new ArrayList<>();
+    private final Thread atExit = new Thread(this::abortAtExit, "abort-upload");
     private byte[] part = new byte[PART_BYTES];
     private int filled;
-    private boolean ended;
+    private volatile boolean ended;
 
     Upload(S3Client s3, String bucket, String key, String address) throws IOException {
         this.s3 = s3;
@@ -49,6 +53,7 @@ public final class Upload extends OutputStream {
         } catch (SdkException failed) {
             throw Bucket.failure(address, failed);
         }
+        Runtime.getRuntime().addShutdownHook(atExit);
     }
 
     @Override
@@ -106,11 +111,33 @@ public final class Upload extends OutputStream {
 
     @Override
     public void close() throws IOException {
+        try {
+            abort();
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(atExit);
+            } catch (IllegalStateException exiting) {
+                // The hook has started, and finds the upload ended.
+            }
+        }
+    }
+
+    private void abortAtExit() {
+        try {
+            abort();
+        } catch (IOException failed) {
+            System.err.println("the upload was not aborted, so its parts stay in the bucket: " + failed.getMessage());
+        }
+    }
+
+    private synchronized void abort() throws IOException {
         if (!ended) {
             ended = true;
             try {
-                s3.abortMultipartUpload(
-                        request -> request.bucket(bucket).key(key).uploadId(id));
+                s3.abortMultipartUpload(request -> request.bucket(bucket)
+                        .key(key)
+                        .uploadId(id)
+                        .overrideConfiguration(limits -> limits.apiCallTimeout(ABORT_TIMEOUT)));
             } catch (SdkException failed) {
                 throw Bucket.failure(address, failed);
             }
