@@ -58,8 +58,11 @@ public final class Limits {
     /** Shards that one list asks at the same time; together they bring it the bytes of one page, or an item each. */
     public static final int SCAN_SHARDS_AT_ONCE_MAX = 8;
 
-    /** How long the client of a list or a backup may take nothing, in milliseconds. Then its connection is closed. */
+    /** How long the client of a list may take nothing, in milliseconds. Then its connection is closed. */
     public static final long STALLED_CLIENT_MS = 60_000;
+
+    /** The same for a backup, whose client reads nothing while it retries a request to its destination. */
+    public static final long STALLED_BACKUP_MS = 30 * 60_000L;
 
     /** How long a request waits for memory, in milliseconds. Then it gets {@code too_many_requests}. */
     public static final long MEMORY_WAIT_MS = 8_000;

@@ -151,6 +151,7 @@ public class BackupRoute {
         Context context = vertx.getOrCreateContext();
         begin(request);
         request.response().setChunked(true);
+        Connections.keepOpenUntilEnd(request);
         ResponseStream out = new ResponseStream(request.response(), context);
         try {
             threads.execute(() -> {
@@ -196,7 +197,8 @@ public class BackupRoute {
         audit.event(
                 "backup_sent",
                 actor,
-                "a backup of " + header.shards() + " shards and " + items + " keys was sent in "
+                "a backup of " + header.shards() + (header.shards() == 1 ? " shard" : " shards") + " and " + items
+                        + (items == 1 ? " key" : " keys") + " was sent in "
                         + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
     }
 

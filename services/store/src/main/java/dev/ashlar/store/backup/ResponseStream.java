@@ -14,7 +14,7 @@ import dev.ashlar.common.Limits;
 
 /**
  * The body of a response as a stream that blocks: no more than a few chunks wait to be sent. For one platform thread,
- * never an event loop. A client that takes nothing for {@link Limits#STALLED_CLIENT_MS}, or goes away, ends it with an
+ * never an event loop. A client that takes nothing for {@link Limits#STALLED_BACKUP_MS}, or goes away, ends it with an
  * {@link IOException}.
  */
 final class ResponseStream extends OutputStream {
@@ -64,8 +64,8 @@ final class ResponseStream extends OutputStream {
 
     private void send() throws IOException {
         try {
-            if (!room.tryAcquire(Limits.STALLED_CLIENT_MS, TimeUnit.MILLISECONDS)) {
-                throw new IOException("the client has read nothing for " + Limits.STALLED_CLIENT_MS / 1_000 + " s");
+            if (!room.tryAcquire(Limits.STALLED_BACKUP_MS, TimeUnit.MILLISECONDS)) {
+                throw new IOException("the client has read nothing for " + Limits.STALLED_BACKUP_MS / 1_000 + " s");
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

@@ -9,6 +9,7 @@ import java.util.function.IntPredicate;
 
 import com.google.protobuf.ByteString;
 
+import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.ShardSection;
 import dev.ashlar.common.backup.ShardSummary;
@@ -95,11 +96,13 @@ public final class ShardExport {
                 || (entry.getNumber() != Keyspaces.DEFAULT && view.isBeingCopied(entry.getNumber()));
     }
 
-    /** Whether a keyspace has nothing to save but its revision. */
+    /** Whether a keyspace has nothing to save but revisions. */
     private static boolean isUnused(KvView view, KeyspaceEntry entry) throws IOException {
         return entry.getQuotaBytes() == 0
                 && entry.getRequestsPerS() == 0
-                && view.keyspace(entry.getNumber(), Optional.empty()).stream().allMatch(SavedRow::hasRevision);
+                && (view.isHttpOnly(entry.getNumber())
+                        || view.keyspace(entry.getNumber(), Optional.empty()).stream()
+                                .allMatch(SavedRow::hasRevision));
     }
 
     @FunctionalInterface
@@ -190,8 +193,11 @@ public final class ShardExport {
                             .compare(part.get(index).getKey().getKv().getKey(), key));
         }
 
-        byte[] take() {
-            return part.get(index++).toByteArray();
+        byte[] take() throws IOException {
+            SavedRow row = part.get(index++);
+            return row.hasRevision() && view.isHttpOnly(keyspace)
+                    ? EtcdRow.httpOnlyEnd(row.getRevision())
+                    : row.toByteArray();
         }
 
         void writeRest(ShardSection section) throws IOException {

@@ -162,6 +162,11 @@ public final class KvView implements AutoCloseable {
         return shard.readKeyspace(view, number, Keyspace::isBeingCopied);
     }
 
+    /** See {@link Keyspace#isHttpOnly}. */
+    public boolean isHttpOnly(int number) throws IOException {
+        return shard.readKeyspace(view, number, Keyspace::isHttpOnly);
+    }
+
     /** Whether a keyspace has the keys of {@code /v1/kv}. */
     public boolean isJoined(int number) throws IOException {
         return shard.readKeyspace(view, number, Keyspace::isJoined);

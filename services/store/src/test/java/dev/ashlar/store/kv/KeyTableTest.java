@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
@@ -393,6 +394,31 @@ class KeyTableTest {
                 .isEqualTo(plain);
         assertThat(sizes.get(0)).isGreaterThan(400_000);
         assertThat(sizes.get(1)).isLessThan(202_000);
+    }
+
+    @Test
+    void keysThatOnlyHttpHasWrittenKeepTheirRevisionsInARestore() throws IOException {
+        kv.apply(KvFixture.put("k", "1"), KvFixture.put("k", "2"));
+        List<BackupItem> items = backup(new ShardExport.Form(true, true), new ArrayList<>());
+        assertThat(items.getLast().value()).isEqualTo(EtcdRow.httpOnlyEnd(kv.etcdRevision()));
+
+        try (KvFixture restored = new KvFixture()) {
+            Restoration.Builder part = Restoration.newBuilder().setBackup("one");
+            restored.etcd(command().setRestoration(part));
+            restored.one(KvFixture.put("k", "2"));
+            for (BackupItem row :
+                    items.stream().filter(BackupItem::isOfKeyspace).toList()) {
+                part.addRows(SavedRow.parseFrom(row.value()));
+            }
+            restored.etcd(command().setRestoration(part));
+
+            try (KvView before = kv.shard.view();
+                    KvView after = restored.shard.view()) {
+                assertThat(after.defaultKeyspace(ByteString.EMPTY))
+                        .hasSize(1)
+                        .isEqualTo(before.defaultKeyspace(ByteString.EMPTY));
+            }
+        }
     }
 
     private List<BackupItem> backup(ShardExport.Form form, List<Integer> sizes) throws IOException {

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.backup.BackupHeader;
@@ -27,6 +28,9 @@ class BackupPipesTest {
     private final FakeStore store = new FakeStore();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+
+    @AutoClose
+    private final FakeStore bucket = new FakeStore();
 
     @AfterEach
     void close() {
@@ -201,6 +205,62 @@ class BackupPipesTest {
                 .hasLineCount(1);
     }
 
+    @Test
+    void aBackupWithoutKeysComesWithAWarning() throws Exception {
+        store.answers(backup());
+
+        assertThat(ashlar(new byte[0], "backup", "-")).isZero();
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("warning", "has no keys");
+    }
+
+    @Test
+    void aFolderStandsForItsNewestBackupWithKeys() throws Exception {
+        folderOf(backup(), backup("a"));
+        emptyCluster()
+                .answers(200, "{\"above\":1}")
+                .answers(200, "{\"closed\":true}")
+                .answers(200, "{\"items\":[{\"status\":201}],\"failed\":0}");
+
+        assertThat(ashlar(new byte[0], "restore", "s3://bucket/")).isZero();
+
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("restored 1 key\n");
+        assertThat(err.toString(StandardCharsets.UTF_8)).containsSubsequence("2.backup", "has no keys", "1.backup");
+    }
+
+    @Test
+    void aFolderWithoutKeysIsNotRestored() throws Exception {
+        folderOf(backup());
+
+        assertThat(ashlar(new byte[0], "restore", "s3://bucket/")).isEqualTo(3);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("no backup with keys");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void aRefusalOfS3IsNoVerdictOnTheBackup() {
+        bucket.answers(403, "");
+
+        assertThat(ashlar(new byte[0], "backup", "--verify", "s3://bucket/")).isEqualTo(3);
+
+        assertThat(err.toString(StandardCharsets.UTF_8))
+                .contains("cannot be read", "403")
+                .doesNotContain("no backup");
+    }
+
+    /** The responses of S3: the list, the header of each backup, and each backup. */
+    private void folderOf(byte[]... newestFirst) {
+        StringBuilder list = new StringBuilder("<ListBucketResult>");
+        for (int i = newestFirst.length; i > 0; i--) {
+            list.append("<Contents><Key>" + i + ".backup</Key><Size>1</Size>")
+                    .append("<LastModified>2026-01-31T00:00:00Z</LastModified></Contents>");
+        }
+        bucket.answers(200, list + "</ListBucketResult>");
+        Arrays.stream(newestFirst).forEach(bucket::answers);
+        Arrays.stream(newestFirst).forEach(bucket::answers);
+    }
+
     private int ashlar(byte[] in, String... args) {
         return ashlar(out, in, args);
     }
@@ -211,7 +271,19 @@ class BackupPipesTest {
                         new ByteArrayInputStream(in),
                         new PrintStream(to, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        Map.of("ASHLAR_ENDPOINT", store.url()),
+                        Map.of(
+                                "ASHLAR_ENDPOINT",
+                                store.url(),
+                                "AWS_ENDPOINT_URL",
+                                bucket.url(),
+                                "AWS_ACCESS_KEY_ID",
+                                "tester",
+                                "AWS_SECRET_ACCESS_KEY",
+                                "secret",
+                                "AWS_EC2_METADATA_DISABLED",
+                                "true",
+                                "AWS_PROFILE",
+                                "ashlar-test"),
                         false),
                 args);
     }

@@ -23,6 +23,9 @@ public final class Contents {
     /** Key in which the restore Job keeps its state. */
     public static final String RESTORE_MARK = "ashlar/restored";
 
+    /** Prefix of that key's value until the restore is complete; the name of the file follows. */
+    public static final String RESTORE_BEGUN = "begun ";
+
     public static final String DEFAULT = "default";
 
     private static final int BUFFER_BYTES = 1 << 20;
@@ -31,7 +34,8 @@ public final class Contents {
     public static final class Keyspace {
         private final String name;
         private final Optional<BackupItem> limits;
-        private long keys;
+        private long keyRows;
+        private boolean isHttpOnly = true;
 
         private Keyspace(String name, Optional<BackupItem> limits) {
             this.name = name;
@@ -47,8 +51,15 @@ public final class Contents {
             return limits;
         }
 
+        /** Number of keys; 0 if the rows only add etcd's revisions to keys that {@code /v1/kv} has written. */
         public long keys() {
-            return keys;
+            return isHttpOnly ? 0 : keyRows;
+        }
+
+        private void count(EtcdRow row) throws IOException {
+            keyRows += row.isKey() ? 1 : 0;
+            // Release 0.2.0 writes no mark: it saves the revision of such a keyspace and no other row.
+            isHttpOnly = row.isHttpOnlyEnd() || (isHttpOnly && row.isRevision());
         }
     }
 
@@ -62,6 +73,7 @@ public final class Contents {
     private final Map<String, Keyspace> keyspaces = new LinkedHashMap<>();
     private final BackupReader reader;
     private Optional<String> mark = Optional.empty();
+    private long keysWithoutTtl;
 
     private Contents(InputStream in, Progress progress) throws IOException {
         reader = read(in, (item, keyspace) -> {
@@ -101,14 +113,18 @@ public final class Contents {
         return reader;
     }
 
-    private void count(BackupItem item, String keyspace) {
+    private void count(BackupItem item, String keyspace) throws IOException {
         if (item.beginsKeyspace()) {
             keyspaces.put(keyspace, new Keyspace(keyspace, Optional.of(item)));
         } else if (item.isOfKeyspace()) {
-            keyspaces.computeIfAbsent(keyspace, name -> new Keyspace(name, Optional.empty())).keys +=
-                    new EtcdRow(item.value()).isKey() ? 1 : 0;
-        } else if (item.key().equals(RESTORE_MARK)) {
-            mark = Optional.of(new String(item.value(), StandardCharsets.UTF_8));
+            keyspaces
+                    .computeIfAbsent(keyspace, name -> new Keyspace(name, Optional.empty()))
+                    .count(new EtcdRow(item.value()));
+        } else {
+            keysWithoutTtl += item.ttlMs() == 0 ? 1 : 0;
+            if (item.key().equals(RESTORE_MARK)) {
+                mark = Optional.of(new String(item.value(), StandardCharsets.UTF_8));
+            }
         }
     }
 
@@ -121,7 +137,12 @@ public final class Contents {
         return reader.shards().stream().mapToLong(ShardSummary::items).sum();
     }
 
-    /** Number of keys in all keyspaces. A key that both APIs share counts here and in {@link #keys}. */
+    /** Number of keys that count in both {@link #keys} and {@link #etcdKeys}. */
+    public long keysInBothCounts() {
+        return sharesKeys() ? Math.min(keysWithoutTtl, keysOfDefault()) : 0;
+    }
+
+    /** Sum of {@link Keyspace#keys} over all keyspaces. */
     public long etcdKeys() {
         return keyspaces.values().stream().mapToLong(Keyspace::keys).sum();
     }
@@ -140,6 +161,16 @@ public final class Contents {
         return header().shards() == 1 && keys() > 0 && keyspaces.containsKey(DEFAULT);
     }
 
+    /** Whether both APIs shared their keys, and clients of etcd's API have at most read them. */
+    public boolean isHttpOnly() {
+        return sharesKeys() && keyspaces.get(DEFAULT).isHttpOnly;
+    }
+
+    /** Whether the shared keys have no rows in {@code default}, as in backups of release 0.2.0. */
+    public boolean lacksRowsOfSharedKeys() {
+        return sharesKeys() && keyspaces.get(DEFAULT).keyRows == 0;
+    }
+
     /** Whether this is what {@code etcdctl snapshot save} has written of a keyspace other than {@code default}. */
     public boolean isSnapshotOfNamedKeyspace() {
         return reader.isSnapshot() && keys() == 0 && keyspaces.size() == 1 && !keyspaces.containsKey(DEFAULT);
@@ -150,8 +181,16 @@ public final class Contents {
         return reader.restoredAbove(System.currentTimeMillis());
     }
 
-    /** The value of {@link #RESTORE_MARK} in the backup. */
-    public Optional<String> restoreMark() {
-        return mark;
+    /**
+     * Why this backup must not take the place of an older one, as a predicate such as "has no keys"; empty if it may. The
+     * cluster that replaces a lost one is often backed up before it has been restored.
+     */
+    public Optional<String> shortcoming() {
+        if (mark.filter(state -> state.startsWith(RESTORE_BEGUN)).isPresent()) {
+            return Optional.of("comes from a partly restored cluster");
+        }
+        return keys() + etcdKeys() - keysInBothCounts() > (mark.isPresent() ? 1 : 0)
+                ? Optional.empty()
+                : Optional.of("has no keys");
     }
 }

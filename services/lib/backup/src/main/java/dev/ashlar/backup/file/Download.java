@@ -39,6 +39,7 @@ public final class Download {
     /** Writes a backup to a file, which gets its name only when it is complete and on the disk. */
     public static Contents to(Path file, ApiClient stores, Progress progress) throws IOException, InterruptedException {
         Path part = part(file);
+        part.toFile().deleteOnExit(); // for Ctrl-C
         try {
             Contents contents = toPart(part, stores, progress);
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);

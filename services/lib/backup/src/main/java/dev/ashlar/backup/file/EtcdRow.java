@@ -6,7 +6,9 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
+import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.protobuf.ProtoReader;
+import dev.ashlar.common.protobuf.ProtoWriter;
 
 /**
  * A row of a keyspace in a backup: a {@code SavedRow} of state.proto, of which a client needs a few fields. They are
@@ -15,9 +17,14 @@ import dev.ashlar.common.protobuf.ProtoReader;
 public final class EtcdRow {
     private static final int ROW_KEY = 1;
     private static final int ROW_LEASE = 3;
+    private static final int ROW_REVISION = 4;
+    private static final int ROW_HTTP_ONLY = 15;
     private static final int SAVED_KEY_KV = 1;
     private static final int SAVED_KEY_CONTENT_TYPE = 9;
     private static final int KV_KEY = 1;
+    private static final int KV_CREATE_REVISION = 2;
+    private static final int KV_MOD_REVISION = 3;
+    private static final int KV_VERSION = 4;
     private static final int KV_VALUE = 5;
     private static final int KV_LEASE = 6;
     private static final int LEASE_ID = 1;
@@ -27,6 +34,31 @@ public final class EtcdRow {
 
     public EtcdRow(byte[] row) {
         this.row = row;
+    }
+
+    /** The last row of a keyspace that only {@code /v1/kv} has written: its revision, and a mark that older releases ignore. */
+    public static byte[] httpOnlyEnd(long revision) {
+        return ProtoWriter.joined(ProtoWriter.number(ROW_REVISION, revision), ProtoWriter.flag(ROW_HTTP_ONLY, true));
+    }
+
+    /** The row for a key of {@code /v1/kv} whose revisions in etcd's API were not saved. */
+    public static byte[] atFirstRevision(BackupItem item) {
+        byte[] keyValue = ProtoWriter.field(
+                SAVED_KEY_KV,
+                ProtoWriter.text(KV_KEY, item.key()),
+                ProtoWriter.number(KV_CREATE_REVISION, 1),
+                ProtoWriter.number(KV_MOD_REVISION, 1),
+                ProtoWriter.number(KV_VERSION, 1),
+                ProtoWriter.field(KV_VALUE, item.value()));
+        return ProtoWriter.field(ROW_KEY, keyValue);
+    }
+
+    boolean isRevision() {
+        return row.length > 0 && row[0] >> 3 == ROW_REVISION;
+    }
+
+    boolean isHttpOnlyEnd() throws IOException {
+        return isRevision() && new ProtoReader(row).flag(ROW_HTTP_ONLY);
     }
 
     /** Whether the row is a key. The other rows of a keyspace follow its keys: users, leases, and its revision. */

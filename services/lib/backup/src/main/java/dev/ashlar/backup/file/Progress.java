@@ -48,10 +48,11 @@ public final class Progress {
         double seconds = Math.max(0.001, (System.nanoTime() - startNanos) / 1e9);
         out.println(String.format(
                 Locale.ROOT,
-                "%s: %s%d keys, %.1f MB, %.1f s, %.1f MB/s",
+                "%s: %s%d %s, %.1f MB, %.1f s, %.1f MB/s",
                 what,
                 state,
                 keys,
+                keys == 1 ? "key" : "keys",
                 bytes / 1e6,
                 seconds,
                 bytes / 1e6 / seconds));

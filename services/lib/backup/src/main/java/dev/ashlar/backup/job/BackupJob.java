@@ -64,7 +64,7 @@ final class BackupJob {
         Path file = directory.resolve(StoredBackup.newName());
         Path part = Download.part(file);
         try (ApiClient stores = settings.stores()) {
-            if (!RestoreJob.isWorthRestoring(download(stores, part))) {
+            if (download(stores, part).shortcoming().isPresent()) {
                 return withoutKeys();
             }
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);

@@ -42,8 +42,6 @@ import dev.ashlar.common.backup.BackupException;
  * <p>Exit codes: 0 success, 3 refused, 1 try again.
  */
 final class RestoreJob {
-    /** Prefix of the mark's value until the restore is complete; the name of the file follows. */
-    private static final String BEGUN = "begun ";
 
     private static final int EXIT_AGAIN = 1;
     private static final int EXIT_NO = 3;
@@ -81,19 +79,13 @@ final class RestoreJob {
         };
     }
 
-    /** False for a backup without keys, and for one of a partly restored cluster, whose own backup has more. */
-    static boolean isWorthRestoring(Contents backup) {
-        return backup.keys() + backup.etcdKeys() > (backup.restoreMark().isPresent() ? 1 : 0)
-                && backup.restoreMark().filter(state -> state.startsWith(BEGUN)).isEmpty();
-    }
-
     private void restore(Path path) throws IOException, InterruptedException {
         String state = readMark();
         if (state.startsWith("done")) {
             System.out.println("restore: this cluster was restored already (" + state + "), nothing was changed");
             return;
         }
-        boolean resumes = state.startsWith(BEGUN);
+        boolean resumes = state.startsWith(Contents.RESTORE_BEGUN);
         Chosen chosen = choose(resumes ? begun(path, state) : path);
         Restore restore = new Restore(
                 stores,
@@ -109,7 +101,7 @@ final class RestoreJob {
             // The earlier attempt may have ended between its mark and the closing of the keys.
             restore.closeKeys();
         } else {
-            writeMark(BEGUN + chosen.file().getFileName());
+            writeMark(Contents.RESTORE_BEGUN + chosen.file().getFileName());
         }
         Restore.Result result = restore.write(Progress.inLog(System.out, "restore"));
         String done = "done " + chosen.file().getFileName() + ", " + (result.created() + result.present()) + " keys";
@@ -123,8 +115,8 @@ final class RestoreJob {
 
     /** The file with which an earlier attempt began. */
     private static Path begun(Path path, String state) {
-        Path file = Files.isDirectory(path) ? path.resolve(state.substring(BEGUN.length())) : path;
-        if (!state.equals(BEGUN + file.getFileName())) {
+        Path file = Files.isDirectory(path) ? path.resolve(state.substring(Contents.RESTORE_BEGUN.length())) : path;
+        if (!state.equals(Contents.RESTORE_BEGUN + file.getFileName())) {
             throw new RefusedException("an earlier restore of another file did not finish: " + state);
         }
         return file;
@@ -174,15 +166,16 @@ final class RestoreJob {
     private static Optional<Chosen> verified(Path file) throws IOException {
         try {
             Contents contents = Contents.verify(file, Progress.inLog(System.out, "verify"));
-            if (isWorthRestoring(contents)) {
+            if (contents.shortcoming().isEmpty()) {
                 return Optional.of(new Chosen(file, contents));
             }
+            System.out.println(
+                    "restore: skipped, because it " + contents.shortcoming().get() + ": " + file);
+            return Optional.empty();
         } catch (BackupException damaged) {
             throw new RefusedException(
                     file + ": " + damaged.getMessage() + ". Move it away, or name the file to restore");
         }
-        System.out.println("restore: skipped, because it has no keys or comes from a partly restored cluster: " + file);
-        return Optional.empty();
     }
 
     /** A new cluster accepts keyspaces once it has finalized itself. */

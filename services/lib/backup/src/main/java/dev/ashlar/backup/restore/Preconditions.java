@@ -82,7 +82,7 @@ final class Preconditions {
             requireNoKeyTwice(file, backup);
         }
         boolean separates = backup.sharesKeys() && shards > 1;
-        if (separates && !maySeparate) {
+        if (separates && !maySeparate && !backup.isHttpOnly()) {
             throw new RefusedException("in the backup /v1/kv and etcd's keyspace default share their keys, which needs"
                     + " one shard, and this cluster has " + shards + " shards; nothing was changed. Restore into a"
                     + " cluster with one shard, or accept that each API has its own keys from now on with"

@@ -63,6 +63,9 @@ public final class Restore {
     /** Keys of {@code /v1/kv} that are left out. */
     private final Set<String> skipped = new HashSet<>();
 
+    /** Whether keys that only {@code /v1/kv} has written go from one shard into several. */
+    private boolean separatesHttpOnlyKeys;
+
     /** @param notes receives what the user should know about a restore that succeeds */
     public Restore(ApiClient stores, Path file, Contents backup, Options options, Consumer<String> notes) {
         this.stores = stores;
@@ -123,7 +126,14 @@ public final class Restore {
             // Their rows bring them with their leases, unless the restore had finished and the leases have ended since.
             skipLeasedKeys();
         }
-        if (separates && backup.keysOfDefault() == 0) {
+        separatesHttpOnlyKeys = separates && backup.isHttpOnly();
+        if (separatesHttpOnlyKeys && !options.separatesApis()) {
+            if (keyspaces.containsKey(Contents.DEFAULT)) {
+                notes.accept(
+                        "with several shards each API has its own keys. etcd's keyspace default gets a copy of the keys"
+                                + " without a ttl, and will not see later writes to /v1/kv");
+            }
+        } else if (separates && backup.keysOfDefault() == 0) {
             notes.accept("with several shards the keyspace default begins empty, since no client of etcd's API had"
                     + " written to it. All keys are in /v1/kv");
         }
@@ -202,11 +212,12 @@ public final class Restore {
             return;
         }
         Contents.read(file, (item, keyspace) -> {
-            if (item.isOfKeyspace() && !item.beginsKeyspace() && keyspaces.containsKey(keyspace)) {
-                keyspaces.get(keyspace).add(item.value());
-                progress.add(0, item.payloadBytes());
-            } else if (item.beginsKeyspace()) {
+            String target = item.isOfKeyspace() ? keyspace : Contents.DEFAULT;
+            if (item.beginsKeyspace()) {
                 flushKeyspaces();
+            } else if (keyspaces.containsKey(target) && belongsIn(target, item)) {
+                keyspaces.get(target).add(item.isOfKeyspace() ? item.value() : EtcdRow.atFirstRevision(item));
+                progress.add(0, item.payloadBytes());
             }
         });
         flushKeyspaces();
@@ -214,6 +225,18 @@ public final class Restore {
         for (KeyspaceWriter keyspace : keyspaces.sequencedValues().reversed()) {
             keyspace.finish();
         }
+    }
+
+    /** Whether a row, or a key of {@code /v1/kv}, is written to a keyspace. */
+    private boolean belongsIn(String keyspace, BackupItem item) {
+        if (!separatesHttpOnlyKeys || !keyspace.equals(Contents.DEFAULT)) {
+            return item.isOfKeyspace();
+        }
+        if (options.separatesApis()) {
+            return item.isOfKeyspace() && !new EtcdRow(item.value()).isKey();
+        }
+        return item.isOfKeyspace()
+                || (backup.lacksRowsOfSharedKeys() && item.ttlMs() == 0 && !skipped.contains(item.key()));
     }
 
     private void flushKeyspaces() throws InterruptedException {

@@ -12,9 +12,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.backup.FakeCluster;
 import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
@@ -105,15 +108,42 @@ class RestoreTest {
         assertThat(notes).singleElement().asString().contains("keys with a lease");
     }
 
-    @Test
-    void aKeyspaceThatWasOnlyReadIsSaidToBeEmptyWithSeveralShards() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keysThatOnlyHttpHasWrittenGoToBothApisOfSeveralShards(boolean hasRows) throws Exception {
         cluster.shards = 3;
-        byte[] backup = backup(item("routes/a", "1"), revisionRow(2));
-        assertThatThrownBy(() -> restore(backup, PLAIN)).hasMessageContaining("3 shards");
 
-        restore(backup, SEPARATE);
+        assertThat(restore(httpOnly(hasRows), PLAIN)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
 
+        assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
+        assertThat(notes).singleElement().asString().contains("will not see later writes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aKeyspaceThatWasOnlyReadBeginsEmptyWithSeparateApis(boolean hasRows) throws Exception {
+        cluster.shards = 3;
+
+        restore(httpOnly(hasRows), SEPARATE);
+
+        assertThat(cluster.writes).endsWith("batch", "default: revision");
         assertThat(notes).singleElement().asString().contains("default begins empty");
+    }
+
+    @Test
+    void keysThatOnlyHttpHasWrittenGetTheirRowsInOneShard() throws Exception {
+        assertThat(restore(httpOnly(true), SEPARATE)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
+
+        assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
+    }
+
+    /** @param hasRows false for the form of release 0.2.0 */
+    private static byte[] httpOnly(boolean hasRows) throws IOException {
+        BackupItem route = item("route", "1");
+        BackupItem session = item("session", "1", 60_000);
+        return hasRows
+                ? backup(route, keyRow("route", "1", 0), session, BackupItem.ofKeyspace(EtcdRow.httpOnlyEnd(3)))
+                : backup(route, session, revisionRow(3));
     }
 
     @Test

@@ -154,6 +154,14 @@ public class Keyspace {
         return new SavedRows(versions, leases, counters).next(last, readAuth());
     }
 
+    /** Whether all data is that of {@code /v1/kv}: no client of etcd's API has changed a key, or has a lease or a user. */
+    public boolean isHttpOnly() throws IOException {
+        return isJoined()
+                && !counters.getUsed()
+                && leaseCount(1) == 0
+                && readAuth().equals(AuthRow.getDefaultInstance());
+    }
+
     /** The next keys in their order, about a mebibyte of them; empty at the end. */
     public List<KeyValue> keysAfter(ByteString last) throws IOException {
         return new SavedRows(versions, leases, counters)

@@ -39,10 +39,8 @@ final class SavedRows {
                 || last.filter(SavedRow::hasRevision).isPresent()) {
             return List.of();
         }
-        // When no client of etcd's API has changed anything, the backup has all keys as those of the other API.
-        List<SavedRow> keys = counters.getUsed()
-                ? keysAfter(last.map(row -> row.getKey().getKv().getKey()).orElse(ByteString.EMPTY))
-                : List.of();
+        List<SavedRow> keys =
+                keysAfter(last.map(row -> row.getKey().getKv().getKey()).orElse(ByteString.EMPTY));
         return keys.isEmpty() ? end(auth, counters.getRevision()) : keys;
     }
 

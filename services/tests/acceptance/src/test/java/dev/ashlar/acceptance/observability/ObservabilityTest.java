@@ -109,7 +109,7 @@ class ObservabilityTest {
                 "by token root at 127.0.0.1: delete keyspace short-lived",
                 "by token shop at 127.0.0.1: add user bob in keyspace team-a",
                 "ordered by token root at 127.0.0.1",
-                "by token root at 127.0.0.1: a backup of 1 shards");
+                "by token root at 127.0.0.1: a backup of 1 shard and");
         reasons.forEach(reason -> cluster.await(reason, () -> events().contains(reason)));
         assertThat(events()).doesNotContain("password-of-bob", "token alice");
         assertThat(store.logContains("password-of-bob")).isFalse();

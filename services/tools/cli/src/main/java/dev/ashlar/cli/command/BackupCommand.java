@@ -23,6 +23,7 @@ import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.backup.BackupException;
 
 /** {@code ashlar backup}: all keys of the cluster into a file. */
 public final class BackupCommand implements Command {
@@ -57,6 +58,7 @@ public final class BackupCommand implements Command {
         Progress progress = Progress.onTerminal(root.terminal().err(), verify ? "verify" : "backup");
         try {
             Contents backup = verify ? checked(progress) : received(progress);
+            BackupSource.warn(file, backup, root.terminal());
             PrintStream to = file.equals("-") && !verify
                     ? root.terminal().err()
                     : root.terminal().out();
@@ -78,15 +80,22 @@ public final class BackupCommand implements Command {
                                     backup.etcdKeys() == 0 ? null : backup.etcdKeys()))
                             : file + ": complete, cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
-                                    + (backup.etcdKeys() == 0
-                                            ? ""
-                                            : ", " + Counted.of(backup.etcdKeys(), "key") + " of etcd's API"));
+                                    + etcdKeys(backup));
             return ExitCode.OK.number();
         } catch (IOException failed) {
+            String verdict = failed instanceof BackupException ? " is no backup: " : " cannot be read: ";
             throw new CliException(
-                    ExitCode.REFUSED,
-                    (verify ? file + " is no backup: " : "no backup was made: ") + FileTrouble.of(failed));
+                    ExitCode.REFUSED, (verify ? file + verdict : "no backup was made: ") + FileTrouble.of(failed));
         }
+    }
+
+    private static String etcdKeys(Contents backup) {
+        if (backup.etcdKeys() == 0) {
+            return "";
+        }
+        long both = backup.keysInBothCounts();
+        return ", " + Counted.of(backup.etcdKeys(), "key") + " of etcd's API"
+                + (both == 0 ? "" : " (" + both + " in both counts)");
     }
 
     /** Fails when nobody reads any more, which a {@link PrintStream} keeps to itself: that backup is not whole. */
@@ -115,9 +124,9 @@ public final class BackupCommand implements Command {
         if (file.equals("-")) {
             return Contents.verify(root.terminal().in(), progress);
         }
-        try (BackupSource source = BackupSource.of(file, root.terminal())) {
+        try (BackupSource source = BackupSource.newest(file, root.terminal())) {
             file = source.name();
-            return Contents.verify(source.file(), progress);
+            return source.contents();
         }
     }
 

@@ -3,9 +3,12 @@ package dev.ashlar.cli.command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.Download;
+import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.backup.s3.S3Location;
@@ -13,47 +16,85 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Terminal;
-
 /**
- * The backup that an argument names, as a file that can be read more than once. Standard input and objects in S3 are
- * copied into a temporary directory, which only the user can read and which {@link #close} deletes.
+ * The verified backup that an argument names, as a file that can be read more than once. Standard input and objects in S3
+ * are copied into a temporary directory, which only the user can read and which {@link #close} deletes.
  *
  * @param name what to call the backup in messages
  */
-record BackupSource(String name, Path file, Optional<Path> temporary) implements AutoCloseable {
-    /** @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup */
+record BackupSource(String name, Path file, Contents contents, boolean isTemporary) implements AutoCloseable {
+    /** @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup with keys */
     static BackupSource of(String argument, Terminal terminal) throws IOException {
+        BackupSource source = open(argument, terminal, true);
+        warn(source.name, source.contents, terminal);
+        return source;
+    }
+
+    /** As {@link #of}, but a folder stands for its newest backup, with or without keys. */
+    static BackupSource newest(String argument, Terminal terminal) throws IOException {
+        return open(argument, terminal, false);
+    }
+
+    /** Warns of a backup that the Jobs would neither keep nor restore. */
+    static void warn(String name, Contents backup, Terminal terminal) {
+        backup.shortcoming().ifPresent(why -> terminal.err()
+                .println("warning: the backup " + name + " " + why
+                        + ". If the cluster has lost its data, keep the older backups and restore one of them"));
+    }
+
+    private static BackupSource open(String argument, Terminal terminal, boolean needsKeys) throws IOException {
         if (!argument.equals("-") && !S3Location.isS3(argument)) {
-            return new BackupSource(argument, Path.of(argument), Optional.empty());
+            return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
         }
-        Path directory = Files.createTempDirectory("ashlar-");
-        BackupSource copy = new BackupSource(argument, directory.resolve("copy.backup"), Optional.of(directory));
+        Path copy = Files.createTempDirectory("ashlar-").resolve("copy.backup");
+        // For Ctrl-C. The files are deleted in reverse order.
+        List.of(copy.getParent(), copy, Download.part(copy))
+                .forEach(path -> path.toFile().deleteOnExit());
         try {
             if (argument.equals("-")) {
-                Files.copy(terminal.in(), copy.file, StandardCopyOption.REPLACE_EXISTING);
-                return copy;
+                Files.copy(terminal.in(), copy);
+                return new BackupSource(argument, copy, verify(copy, terminal), true);
             }
-            return new BackupSource(
-                    download(S3Location.parse(argument), copy.file, terminal), copy.file, copy.temporary);
+            S3Location location = S3Location.parse(argument);
+            try (Bucket bucket = bucket(location, terminal)) {
+                return location.name().isEmpty()
+                        ? choose(bucket, copy, terminal, needsKeys)
+                        : download(bucket, location.name(), copy, terminal);
+            }
         } catch (IOException | RuntimeException failed) {
-            copy.close();
+            delete(copy);
             throw failed;
         }
     }
 
-    private static String download(S3Location location, Path file, Terminal terminal) throws IOException {
-        try (Bucket bucket = bucket(location, terminal)) {
-            String name = location.name();
-            if (name.isEmpty()) {
-                name = bucket.list().stream()
-                        .findFirst()
-                        .map(StoredBackup::name)
-                        .orElseThrow(() -> new IOException("the folder has no file that ends in .backup"));
-                terminal.err().println("the newest backup is " + bucket.address(name));
+    private static BackupSource choose(Bucket bucket, Path copy, Terminal terminal, boolean needsKeys)
+            throws IOException {
+        List<StoredBackup> backups = bucket.list();
+        String rank = "the newest backup is ";
+        for (StoredBackup backup : backups) {
+            terminal.err().println(rank + bucket.address(backup.name()));
+            BackupSource source = download(bucket, backup.name(), copy, terminal);
+            Optional<String> shortcoming = source.contents.shortcoming();
+            if (!needsKeys || shortcoming.isEmpty()) {
+                return source;
             }
-            bucket.get(name, file);
-            return bucket.address(name);
+            terminal.err().println("skipped, because it " + shortcoming.get());
+            Files.delete(copy);
+            rank = "the backup before it is ";
         }
+        throw new IOException(
+                backups.isEmpty()
+                        ? "the folder has no file that ends in .backup"
+                        : "the folder has no backup with keys. To use a skipped backup, give its full name");
+    }
+
+    private static BackupSource download(Bucket bucket, String name, Path copy, Terminal terminal) throws IOException {
+        bucket.get(name, copy);
+        return new BackupSource(bucket.address(name), copy, verify(copy, terminal), true);
+    }
+
+    private static Contents verify(Path file, Terminal terminal) throws IOException {
+        return Contents.verify(file, Progress.onTerminal(terminal.err(), "verify"));
     }
 
     static Bucket bucket(S3Location location, Terminal terminal) throws IOException {
@@ -64,14 +105,18 @@ record BackupSource(String name, Path file, Optional<Path> temporary) implements
 
     @Override
     public void close() {
-        if (temporary.isPresent()) {
-            try {
-                Files.deleteIfExists(file);
-                Files.delete(temporary.get());
-            } catch (IOException failed) {
-                throw new CliException(
-                        ExitCode.REFUSED, "a temporary copy of the backup was not deleted: " + FileTrouble.of(failed));
-            }
+        if (isTemporary) {
+            delete(file);
+        }
+    }
+
+    private static void delete(Path copy) {
+        try {
+            Files.deleteIfExists(copy);
+            Files.deleteIfExists(copy.getParent());
+        } catch (IOException failed) {
+            throw new CliException(
+                    ExitCode.REFUSED, "a temporary copy of the backup was not deleted: " + FileTrouble.of(failed));
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.function.Predicate;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Extract;
-import dev.ashlar.backup.file.Progress;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
@@ -116,7 +115,7 @@ public final class ExportCommand implements Command {
         Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
         AtomicLong count = new AtomicLong();
         try (BackupSource source = BackupSource.of(given.text("--from"), root.terminal())) {
-            Contents backup = Contents.verify(source.file(), Progress.onTerminal(err, "verify"));
+            Contents backup = source.contents();
             if (keyspace.isPresent()
                     && backup.keyspaces().stream()
                             .noneMatch(saved -> saved.name().equals(keyspace.get()))) {

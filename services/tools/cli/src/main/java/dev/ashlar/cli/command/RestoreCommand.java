@@ -42,7 +42,7 @@ public final class RestoreCommand implements Command {
                 .argument(
                         "FILE",
                         "A backup, or a snapshot of a keyspace; - is standard input. s3://BUCKET/KEY is an object in"
-                                + " S3, and s3://BUCKET/FOLDER/ the newest backup there.")
+                                + " S3, and s3://BUCKET/FOLDER/ the newest backup with keys there.")
                 .flag(
                         "--resume",
                         "Write only the keys that are missing, after an interrupted restore or a deletion. Keys with"
@@ -54,7 +54,7 @@ public final class RestoreCommand implements Command {
                 .examples(
                         "  ashlar restore ashlar-2026-01-31.backup",
                         "  ashlar restore --resume ashlar-2026-01-31.backup   after an interruption",
-                        "  ashlar restore s3://my-bucket/ashlar/              the newest backup there",
+                        "  ashlar restore s3://my-bucket/ashlar/              the newest backup with keys",
                         "  gunzip < ashlar.backup.gz | ashlar restore -       kept in a temporary file until it is"
                                 + " checked");
     }
@@ -66,7 +66,7 @@ public final class RestoreCommand implements Command {
                 given.has("--resume"), given.has("--separate-apis"), Duration.ofMillis(session.timeoutMs()));
         try (BackupSource source = BackupSource.of(given.text("FILE"), session.terminal());
                 ApiClient stores = session.busyStores()) {
-            Contents backup = Contents.verify(source.file(), Progress.onTerminal(err, "verify"));
+            Contents backup = source.contents();
             Restore restore = new Restore(stores, source.file(), backup, options, note -> err.println("note: " + note));
             restore.check().ifPresent(why -> {
                 throw new RefusedException(why);
