@@ -26,6 +26,7 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Pulse;
 import dev.ashlar.raft.RaftHost;
 import dev.ashlar.raft.ReplicatedGroup;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.state.RocksResources;
 
 /** This coordinator's replica of the coordinators' Raft group. Thread-safe. */
@@ -110,9 +111,9 @@ public final class ClusterGroup implements AutoCloseable {
         return group.status();
     }
 
-    /** Whether this replica leads and holds the lease: {@link #state()} is then the newest state. */
+    /** Whether this replica leads and holds the lease: {@link #state()} then has every acknowledged change. */
     public boolean leads() {
-        return group.leaseValid();
+        return group.leaseValid(Scope.NONE);
     }
 
     /** The node id of the leader that this replica knows of. */

@@ -1,6 +1,7 @@
 package dev.ashlar.raft;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** One replica of a Raft group. All methods may be called from any thread and return at once. */
 public interface ReplicatedGroup {
@@ -19,20 +20,30 @@ public interface ReplicatedGroup {
     long leaderChanges();
 
     /**
-     * Whether this replica is the leader and holds a valid lease. While it does, its local state contains every
-     * acknowledged write, so local reads are linearizable (S2). Costs one volatile read and one clock read.
+     * Whether this replica is the leader, holds a valid lease, and shows every committed write to a {@link Scope}. A
+     * local read of that scope is then linearizable (S2). Costs a few volatile reads and one clock read.
      */
-    boolean leaseValid();
+    boolean leaseValid(int scope);
+
+    /** {@link #leaseValid(int)} for the whole state. */
+    default boolean leaseValid() {
+        return leaseValid(Scope.ALL);
+    }
 
     /**
      * Prepares a linearizable read (read index). A leader confirms its leadership with a majority; a follower asks the
      * leader what is committed. Then calls {@code ready} on the engine thread as soon as the local state contains every
-     * write acknowledged before this call, or {@code failed}: another replica must be asked.
+     * write to the scope committed before this call, or {@code failed}: another replica must be asked.
      */
-    void readBarrier(Runnable ready, java.util.function.Consumer<Command.Failure> failed);
+    void readBarrier(int scope, Runnable ready, Consumer<Command.Failure> failed);
+
+    /** {@link #readBarrier(int, Runnable, Consumer)} for the whole state. */
+    default void readBarrier(Runnable ready, Consumer<Command.Failure> failed) {
+        readBarrier(Scope.ALL, ready, failed);
+    }
 
     /**
-     * Upper bound on the staleness of the local state in milliseconds: the time since which a committed write may be
+     * Upper bound on the staleness of the local state in milliseconds: the time since which an acknowledged write may be
      * missing. 0 on a leader with a lease, {@link Long#MAX_VALUE} before the replica has heard from a leader.
      */
     long stalenessMs();

@@ -7,8 +7,9 @@ import java.nio.file.Path;
  * State machine that a group replicates. The same entries in the same order must produce the same bytes on every
  * replica (S3): no clock, no randomness, no iteration over unordered sets.
  *
- * <p>Threads: {@link #apply}, {@link #advance}, {@link #endOfTurn} and {@link #install} are called only on the engine
- * thread and must not block for long. The other methods may be called on any thread.
+ * <p>Threads: one thread at a time owns the state and calls the methods that change it. That is the engine thread,
+ * which must not be blocked for long, or the apply thread, which calls only {@link #apply} and {@link #write}. Different
+ * states may be changed at the same time. The other methods may be called on any thread.
  */
 public interface StateMachine extends AutoCloseable {
     /**
@@ -29,10 +30,32 @@ public interface StateMachine extends AutoCloseable {
         return CommandCosts.DECLARED;
     }
 
+    /**
+     * Whether applying this entry next may take more than a few milliseconds. Replicas need not agree on that. Called
+     * for every entry, by the thread that owns the state.
+     */
+    default boolean isHeavy(LogEntry entry) {
+        return false;
+    }
+
+    /** The {@link Scope} that a command may change, judged by its bytes alone. */
+    default int scopeOf(byte[] command) {
+        return Scope.ALL;
+    }
+
     /** Moves the applied index past an entry of the engine itself, which has no effect on the state. */
     void advance(long index);
 
-    /** Makes everything applied since the last call visible to readers at once, then reports the outcomes. */
+    /** Makes everything applied so far visible to readers at once. May wait for the storage. */
+    void write() throws IOException;
+
+    /** Like {@link #write}, but returns false and changes nothing if the storage would make the caller wait. */
+    default boolean tryWrite() throws IOException {
+        write();
+        return true;
+    }
+
+    /** Writes what is not written yet, then reports the outcomes. */
     void endOfTurn() throws IOException;
 
     /** The highest index that survives a power loss. At most {@link #appliedIndex()}. */

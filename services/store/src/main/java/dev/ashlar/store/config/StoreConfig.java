@@ -157,6 +157,10 @@ public interface StoreConfig {
      */
     OptionalInt eventLoops();
 
+    /** For tests: whether the apply thread applies every log entry, and not only the heavy ones. Writes are slower. */
+    @WithDefault("false")
+    boolean allEntriesHeavy();
+
     /** Maximum number of concurrent requests for keys; the store lowers it while requests are slow. */
     @WithDefault("4096")
     int concurrencyMax();

@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
@@ -28,10 +29,16 @@ class Freshness {
         this.replicas = replicas;
     }
 
-    /** Completes when the replica may serve a request. */
-    Future<Void> forRequest(Replica replica, int number, Message request) {
+    /** Completes when the leader may admit a write. The log orders it, so it need not wait for the apply thread. */
+    Future<Void> forWrite(Replica replica, int number) {
+        // A follower may already show the creation of the keyspace.
+        return confirmed(replica, replica.kv().keyspaces().get(number).isPresent() ? Scope.NONE : number);
+    }
+
+    /** Completes when the replica may serve a read. */
+    Future<Void> forRead(Replica replica, int number, Message request) {
         if (!hasKeyspaces() || !RequestMapper.isSerializable(request)) {
-            return confirmed(replica);
+            return confirmed(replica, number);
         }
         BooleanSupplier canServe = () -> !replica.stopped()
                 && replica.kv()
@@ -39,21 +46,27 @@ class Freshness {
                         .get(number)
                         .filter(keyspace -> keyspace.revision() >= RequestMapper.revisionNeeded(request))
                         .isPresent();
-        return SerializableRead.ready(replica.leads(), canServe, () -> confirmed(replica));
+        return SerializableRead.ready(replica.leads(), canServe, () -> confirmed(replica, number));
     }
 
     /** Completes when the replica has every write that was acknowledged before the call. */
     Future<Void> confirmed(Replica replica) {
+        return confirmed(replica, Scope.ALL);
+    }
+
+    /** Like {@link #confirmed(Replica)}, for one {@link Scope}, such as the number of a keyspace. */
+    Future<Void> confirmed(Replica replica, int scope) {
         if (!hasKeyspaces()) {
             return Future.failedFuture(EtcdError.NOT_FINALIZED.exception());
         }
-        if (replica.group().leaseValid()) {
+        if (replica.group().leaseValid(scope)) {
             return Future.succeededFuture();
         }
         Promise<Void> confirmed = Promise.promise();
         Context context = vertx.getOrCreateContext();
         replica.group()
                 .readBarrier(
+                        scope,
                         () -> context.runOnContext(now -> confirmed.tryComplete()),
                         failure -> context.runOnContext(now -> confirmed.tryFail(EtcdError.NO_LEADER.exception())));
         return confirmed.future();

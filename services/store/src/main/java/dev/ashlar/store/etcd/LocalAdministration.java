@@ -80,7 +80,7 @@ class LocalAdministration {
      * changes that were acknowledged before are in them. It tells no keys, so nobody needs a login.
      */
     Future<byte[]> position(Replica replica, int number) {
-        return freshness.confirmed(replica).map(leads -> StatusResponse.newBuilder()
+        return freshness.confirmed(replica, number).map(leads -> StatusResponse.newBuilder()
                 .setRaftAppliedIndex(replica.kv().keyspaces().index())
                 .setHeader(store.header(replica.kv()
                         .keyspaces()

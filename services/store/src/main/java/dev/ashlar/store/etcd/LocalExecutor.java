@@ -23,7 +23,7 @@ import dev.ashlar.store.replica.Replicas;
  * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges on a follower. On event loops.
  *
  * <ol>
- *   <li>Before anything else a leader makes sure that it still leads and has applied everything: at once with a lease,
+ *   <li>Before anything else a leader makes sure that it still leads, and shows what a read needs: at once with a lease,
  *       otherwise after a majority has confirmed it. A follower asks the leader how far it must be. So reads are
  *       linearizable, and users have the rights of now. A serializable read may see older keys and rights.
  *   <li>In a cluster without tokens the leader checks the login of the caller, for the requests of all stores.
@@ -74,21 +74,18 @@ class LocalExecutor {
      * @param number keyspace that the request is for
      */
     Future<byte[]> answer(Replica replica, int number, Message request, Asker asker) {
-        return freshness
-                .forRequest(replica, number, request)
+        Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
+        return (command.isPresent() ? freshness.forWrite(replica, number) : freshness.forRead(replica, number, request))
                 .compose(fresh -> permitted(replica, number, request, asker.login()))
-                .compose(permitted -> {
-                    Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
-                    return command.isPresent()
-                            ? writes.change(replica, command.get().setKeyspace(number), asker)
-                            : reads.read(replica, number, request, asker);
-                });
+                .compose(permitted -> command.isPresent()
+                        ? writes.change(replica, command.get().setKeyspace(number), asker)
+                        : reads.read(replica, number, request, asker));
     }
 
     /** The encoded answer to a range request with its first keys. */
     Future<byte[]> part(Replica replica, int number, RangeRequest request, Asker asker) {
         return freshness
-                .forRequest(replica, number, request)
+                .forRead(replica, number, request)
                 .compose(fresh -> permitted(replica, number, request, asker.login()))
                 .compose(permitted -> reads.scan(replica, number, asker, keyspace -> keyspace.part(request)));
     }

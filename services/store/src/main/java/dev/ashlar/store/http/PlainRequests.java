@@ -38,6 +38,7 @@ import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.kv.ContentTypes;
 import dev.ashlar.store.kv.Item;
+import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.membership.ClusterMap;
@@ -240,12 +241,16 @@ class PlainRequests implements Shortcut.Taker {
 
         @Override
         void run() {
-            if (replica.group().leaseValid()) {
+            if (replica.group().leaseValid(KeyspaceRef.KEY_TABLE.tenant())) {
                 read();
             } else {
                 Barrier barrier = new Barrier();
                 inContext(() -> deadlines.add(barrier, beganNanos));
-                replica.group().readBarrier(() -> barrier.end(this::read), failure -> barrier.end(this::giveBack));
+                replica.group()
+                        .readBarrier(
+                                KeyspaceRef.KEY_TABLE.tenant(),
+                                () -> barrier.end(this::read),
+                                failure -> barrier.end(this::giveBack));
             }
         }
 

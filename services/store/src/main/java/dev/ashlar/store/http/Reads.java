@@ -18,6 +18,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.LeaderClient;
@@ -65,7 +66,11 @@ public class Reads {
     }
 
     /** @param isKey whether the read is of the exchange's key, which a follower may serve */
-    private record Read(PendingRequest exchange, ReadOptions options, Source source, boolean isKey) {}
+    private record Read(PendingRequest exchange, ReadOptions options, Source source, boolean isKey) {
+        int scope() {
+            return isKey ? exchange.keyspace().tenant() : Scope.ALL;
+        }
+    }
 
     /** Reads the exchange's key. On the event loop of the request. */
     void read(PendingRequest exchange, ReadOptions options) {
@@ -129,7 +134,7 @@ public class Reads {
             stale(read.exchange(), read.options(), replica, read.source());
             return Optional.of(Future.succeededFuture(true));
         }
-        if (replica.group().leaseValid()) {
+        if (replica.group().leaseValid(read.scope())) {
             return Optional.of(Future.succeededFuture(serveAsLeader(read, replica)));
         }
         if (replica.leads()) {
@@ -144,6 +149,7 @@ public class Reads {
         Promise<Boolean> isServed = Promise.promise();
         replica.group()
                 .readBarrier(
+                        read.scope(),
                         () -> read.exchange().onLoop(() -> isServed.complete(serve.getAsBoolean())),
                         failure -> read.exchange().onLoop(() -> isServed.complete(false)));
         return isServed.future();

@@ -50,7 +50,7 @@ public final class KeyspaceSubmission implements Command {
     }
 
     /** Whether these are the bytes of a keyspace's command. */
-    static boolean is(byte[] command) {
+    public static boolean is(byte[] command) {
         return command.length > 1 && command[0] == KIND;
     }
 

@@ -18,7 +18,7 @@ import dev.ashlar.etcd.state.Versions;
  * key leaves nothing for the garbage collector to copy, and a store without keys needs no memory for them. The cache
  * holds at most 65,536 keys, in 12 MiB whatever the number of shards.
  *
- * <p>Engine thread only, except {@link #newState}.
+ * <p>The engine thread and the apply thread may use the cache at the same time, for different states.
  */
 public final class RowCache {
     static final int WAYS = 4;
@@ -53,7 +53,7 @@ public final class RowCache {
 
     /** Returns a row of a state, which is empty if it does not exist; null when that is not cached. */
     @SuppressWarnings("NullableOptional") // Three outcomes, on the path of every write.
-    Optional<byte[]> get(int state, byte[] key) {
+    synchronized Optional<byte[]> get(int state, byte[] key) {
         int place = find(tag(state, key), key);
         if (place < 0) {
             return null;
@@ -70,7 +70,7 @@ public final class RowCache {
     }
 
     /** Caches a row that was read from the database. */
-    void read(int state, byte[] key, Optional<byte[]> row) {
+    synchronized void read(int state, byte[] key, Optional<byte[]> row) {
         if (LENGTHS_BYTES + key.length <= PLACE_BYTES) {
             long tag = tag(state, key);
             int place = find(tag, key);
@@ -84,7 +84,15 @@ public final class RowCache {
 
     /** Must be called with every change of a row. Rows that nobody has read are not cached. */
     void changed(int state, byte[] key, Optional<byte[]> row) {
-        int place = key.length < PLACE_BYTES ? find(tag(state, key), key) : -1;
+        long tag = tag(state, key);
+        // Most changed rows are not cached. A miss needs no lock: another thread can evict this key, but never add it.
+        if (find(tag, key) >= 0) {
+            replace(tag, key, row);
+        }
+    }
+
+    private synchronized void replace(long tag, byte[] key, Optional<byte[]> row) {
+        int place = find(tag, key);
         if (place >= 0) {
             write(place, key, row);
         }

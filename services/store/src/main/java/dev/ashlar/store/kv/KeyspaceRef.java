@@ -25,8 +25,11 @@ public record KeyspaceRef(int number, boolean hasToken) {
         return number < 0;
     }
 
-    /** The keyspace whose share of a store the command uses. The key table has that of {@code default}. */
-    int tenant() {
+    /**
+     * The keyspace whose share of a store a command uses, and the {@link dev.ashlar.raft.Scope} of a read. The key table
+     * counts as {@code default}.
+     */
+    public int tenant() {
         return isKeyTable() ? Keyspaces.DEFAULT : number;
     }
 

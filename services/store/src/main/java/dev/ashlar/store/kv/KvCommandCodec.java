@@ -41,6 +41,9 @@ final class KvCommandCodec {
     private static final int PRE_REVISION = 3;
     private static final int PRE_RESTORED = 4;
 
+    /** Assumed size of a step of a transaction. Counting the steps would cost as much as decoding them. */
+    private static final int TXN_STEP_BYTES = 32;
+
     private KvCommandCodec() {}
 
     static byte[] encode(KvEnvelope envelope) {
@@ -108,6 +111,33 @@ final class KvCommandCodec {
         } catch (ApiException outOfLimits) {
             return Optional.empty();
         }
+    }
+
+    /** Weighs a command by its envelope and its type. */
+    static CommandWeight weigh(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes, 0, bytes.length);
+        in.one(); // format
+        int flags = in.one();
+        in.varint(); // stamp
+        if ((flags & FLAG_IDEMPOTENT) != 0) {
+            in.skipBlock();
+            in.fixed64();
+        }
+        if ((flags & FLAG_FENCED) != 0) {
+            in.skipBlock();
+            in.varint();
+        }
+        int scope = (flags & FLAG_KEYSPACE) != 0 ? (int) in.varint() : KeyspaceRef.KEY_TABLE.tenant();
+        long operations =
+                switch (in.one()) {
+                    case TYPE_PUT, TYPE_DELETE, TYPE_EXPIRE, TYPE_LOCK, TYPE_UNLOCK, TYPE_EXPIRE_LOCK -> 1;
+                    case TYPE_TXN -> Math.min(1 + bytes.length / TXN_STEP_BYTES, 2 * Limits.TXN_OPS_MAX);
+                    case TYPE_DELETE_KEYS -> in.varint();
+                    default -> CommandWeight.HEAVY;
+                };
+        return in.bad()
+                ? CommandWeight.UNKNOWN
+                : new CommandWeight(scope, Math.clamp(operations, 1, CommandWeight.HEAVY));
     }
 
     private static void body(ByteWriter out, KvCommand command) {

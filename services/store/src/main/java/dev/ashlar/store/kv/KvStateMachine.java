@@ -105,7 +105,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     /**
      * Opens the state of a replica in a directory of its own, or creates it.
      *
-     * @param cache cache that the replicas of a process share; one thread applies the entries of all of them
+     * @param cache cache that the replicas of a process share
      */
     public static KvStateMachine open(RocksResources resources, RowCache cache, OlderFormats older, Path directory)
             throws IOException {
@@ -118,6 +118,16 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     }
 
     // ---- Applying entries
+
+    @Override
+    public boolean isHeavy(LogEntry entry) {
+        return CommandWeight.isHeavy(entry.commands(), keys::changesBeforeCleaning);
+    }
+
+    @Override
+    public int scopeOf(byte[] command) {
+        return CommandWeight.of(command).scope();
+    }
 
     @Override
     protected void load() throws IOException {

@@ -82,6 +82,16 @@ final class ShardKeys {
         return new KeyTableStatus(row, table.map(MvccKeyspace::nextCleaningMs).orElse(Long.MAX_VALUE));
     }
 
+    /** See {@link MvccKeyspace#changesBeforeCleaning}. Writes of older data formats never clean. */
+    long changesBeforeCleaning(int scope) {
+        long changes = keyspaces.get(scope).orElse(null) instanceof MvccKeyspace keyspace
+                ? keyspace.changesBeforeCleaning()
+                : Long.MAX_VALUE;
+        return scope == Keyspaces.DEFAULT && table.isPresent()
+                ? Math.min(changes, table.get().changesBeforeCleaning())
+                : changes;
+    }
+
     private void open() throws IOException {
         keyspaces = row.isEmpty() ? older.keyspaces(rows) : Keyspaces.load(rows);
         if (row.isEmpty()) {

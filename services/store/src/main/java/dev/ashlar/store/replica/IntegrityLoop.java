@@ -19,6 +19,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.kv.KeyCounts;
@@ -90,7 +91,7 @@ public class IntegrityLoop {
     }
 
     private void proposeVerification(Replica replica) {
-        if (config.verifyEveryMs() == 0 || !replica.group().leaseValid()) {
+        if (config.verifyEveryMs() == 0 || !replica.group().leaseValid(Scope.NONE)) {
             schedule.forget(replica.shard());
         } else if (schedule.takeDue(replica.shard(), System.nanoTime())) {
             replica.group().submit(new VerifyCommand());

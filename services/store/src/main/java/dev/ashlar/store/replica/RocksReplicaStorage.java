@@ -12,6 +12,7 @@ import dev.ashlar.raft.RaftHost;
 import dev.ashlar.raft.engine.MicroRaftHost;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.RocksStateMachine;
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.keyspace.RowCache;
 import dev.ashlar.store.kv.KvStateMachine;
@@ -24,19 +25,21 @@ import dev.ashlar.store.legacy.Formats1To3;
 @Singleton
 public class RocksReplicaStorage implements ReplicaStorage {
     private final Vertx vertx;
+    private final StoreConfig config;
     private final StoreMemory memory;
     private final RowCache cache = new RowCache();
     private RocksResources resources;
 
     @Inject
-    RocksReplicaStorage(Vertx vertx, StoreMemory memory) {
+    RocksReplicaStorage(Vertx vertx, StoreConfig config, StoreMemory memory) {
+        this.config = config;
         this.vertx = vertx;
         this.memory = memory;
     }
 
     @Override
     public RaftHost openHost(HostOptions options) throws IOException {
-        return MicroRaftHost.open(vertx, options);
+        return MicroRaftHost.open(vertx, options, config.allEntriesHeavy());
     }
 
     @Override

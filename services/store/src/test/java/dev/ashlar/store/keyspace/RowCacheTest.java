@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -36,6 +37,24 @@ class RowCacheTest {
         return row == null
                 ? "unknown"
                 : row.map(value -> new String(value, StandardCharsets.UTF_8)).orElse("absent");
+    }
+
+    @Test
+    void twoThreadsNeverSeeTheRowsOfEachOther() {
+        CompletableFuture<Void> other = CompletableFuture.runAsync(() -> evictEachOther(cache.newState()));
+        evictEachOther(state);
+        other.join();
+    }
+
+    /** "Aa" and "BB" have the same hash, so eight keys of each state compete for eight places. */
+    private void evictEachOther(int of) {
+        for (int i = 0; i < 100_000; i++) {
+            byte[] key =
+                    bytes(Integer.toBinaryString(8 + i % 8).replace("0", "Aa").replace("1", "BB"));
+            cache.read(of, key, row("old"));
+            cache.changed(of, key, row(of + "-" + i));
+            assertThat(cached(of, key)).isIn("unknown", of + "-" + i);
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import jakarta.inject.Singleton;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 
 /**
@@ -22,12 +23,12 @@ public class EngineOnALoopOfItsOwn extends RocksReplicaStorage {
     private final Vertx vertx;
 
     @Inject
-    EngineOnALoopOfItsOwn(StoreMemory memory) {
-        this(Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)), memory);
+    EngineOnALoopOfItsOwn(StoreConfig config, StoreMemory memory) {
+        this(Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)), config, memory);
     }
 
-    private EngineOnALoopOfItsOwn(Vertx vertx, StoreMemory memory) {
-        super(vertx, memory);
+    private EngineOnALoopOfItsOwn(Vertx vertx, StoreConfig config, StoreMemory memory) {
+        super(vertx, config, memory);
         this.vertx = vertx;
     }
 

@@ -15,12 +15,12 @@ public interface PartialGroup extends ReplicatedGroup {
     }
 
     @Override
-    default boolean leaseValid() {
+    default boolean leaseValid(int scope) {
         return false;
     }
 
     @Override
-    default void readBarrier(Runnable ready, Consumer<Command.Failure> failed) {
+    default void readBarrier(int scope, Runnable ready, Consumer<Command.Failure> failed) {
         throw new UnsupportedOperationException();
     }
 

@@ -44,6 +44,9 @@ public final class MvccKeyspace extends WritableKeyspace {
     /** Changes after which a step of cleaning is due. A step looks at four times as many rows. */
     static final long CLEANING_DEBT_MAX = 500;
 
+    /** A change of a large value counts as hundreds, so a long entry could take hundreds of steps of cleaning. */
+    private static final long UNCHECKED_CHANGES_MAX = 64;
+
     private Sequencer sequencer = Sequencer.NONE;
     private Optional<Retention> retention = Optional.empty();
     private Optional<Revision> ofKv = Optional.empty();
@@ -188,6 +191,13 @@ public final class MvccKeyspace extends WritableKeyspace {
             }
         }
         write();
+    }
+
+    /** Estimate of the changes that the next entry can make without paying for a step of cleaning. */
+    public long changesBeforeCleaning() {
+        return counters.getCleaning()
+                ? Math.min(UNCHECKED_CHANGES_MAX, CLEANING_DEBT_MAX - 1 - counters.getCleaningDebt())
+                : Long.MAX_VALUE;
     }
 
     /** The shard's time from which a {@link Cleaning} has something to do; {@link Long#MAX_VALUE} for never. */

@@ -38,7 +38,7 @@ final class DiskHandOver {
     private final Leadership leadership;
     private final Set<RaftEndpoint> refused = new HashSet<>();
     private RaftNodeImpl node;
-    private long hangingSync;
+    private long probedHangId;
     private int term;
     private boolean probed;
     /** Index of the probe entry, once it is committed. */
@@ -58,15 +58,15 @@ final class DiskHandOver {
     /**
      * Called with each heartbeat while the disk hangs.
      *
-     * @param syncNumber the sync that does not return
+     * @param hangId identifies the sync, or the job of the apply thread, that does not return
      */
-    void check(long syncNumber, long nowNanos) {
+    void check(long hangId, long nowNanos) {
         RaftState raft = node.state();
         if (raft.role() != RaftRole.LEADER || !transfer.isDone()) {
             return;
         }
-        if (syncNumber != hangingSync || raft.term() != term) {
-            hangingSync = syncNumber;
+        if (hangId != probedHangId || raft.term() != term) {
+            probedHangId = hangId;
             term = raft.term();
             probed = false;
             probeIndex = UNKNOWN;
@@ -90,9 +90,9 @@ final class DiskHandOver {
 
     private void probe() {
         probed = true;
-        long of = hangingSync;
+        long of = probedHangId;
         node.replicate(new Operation.NewTerm()).whenComplete((done, error) -> {
-            if (hangingSync == of) {
+            if (probedHangId == of) {
                 probed = error == null;
                 probeIndex = error == null ? done.getCommitIndex() : UNKNOWN;
             }

@@ -38,7 +38,8 @@ import dev.ashlar.raft.transport.PeerTransport;
  *   <li>Proposes the commands of clients, unless a sync is running: an entry appended now would have to wait for the
  *       next sync anyway, and commands that arrive until then make fewer and larger entries, for all groups in the same
  *       turn.
- *   <li>Makes applied entries visible, on a follower a little later ({@link WritePace}), and responds to clients.
+ *   <li>Makes applied entries visible, on a follower a little later ({@link WritePace}), and responds to clients. That
+ *       makes room for further entries, which are proposed at once. Heavy entries go to the apply thread ({@link Applier}).
  *   <li>Sends messages, then seals the log and starts a sync unless one is running.
  * </ol>
  *
@@ -188,6 +189,13 @@ final class Engine {
         proposePending();
         watch.stepDone(TurnWatch.Step.PROPOSALS, clock.getAsLong());
         endTurn();
+        while (!blocked && !syncing && !toPropose.isEmpty()) {
+            proposePending();
+            endTurn();
+        }
+        if (!blocked) {
+            outbox.flush();
+        }
         watch.stepDone(TurnWatch.Step.STATES, clock.getAsLong());
         if (!blocked) {
             startSync();
@@ -244,7 +252,6 @@ final class Engine {
             afterTurn.clear();
             callbacks.forEach(this::runSafely);
         }
-        outbox.flush();
     }
 
     /** Retries the end of the turn that found a disk full, before any other work. */

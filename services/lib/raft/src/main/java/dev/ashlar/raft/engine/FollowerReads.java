@@ -10,6 +10,7 @@ import io.microraft.RaftRole;
 import io.microraft.impl.state.RaftState;
 
 import dev.ashlar.raft.Command;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.wire.ReadIndex;
 
 /**
@@ -148,10 +149,13 @@ final class FollowerReads {
 
     /** On the leader: answers a follower, or refuses when no majority confirms the leadership. */
     void asked(ReadIndex.Question question) {
-        if (group.leaseValid()) {
+        if (group.leaseValid(Scope.NONE)) {
             answer(question, group.node().state().commitIndex());
         } else if (group.leads()) {
-            barriers.add(() -> answer(question, group.node().state().commitIndex()), failure -> answer(question, 0));
+            barriers.add(
+                    Scope.NONE,
+                    () -> answer(question, group.node().state().commitIndex()),
+                    failure -> answer(question, 0));
         } else {
             answer(question, 0);
         }

@@ -17,6 +17,11 @@ final class Freshness {
     private final long startNanos;
     private long echoNanos = NEVER;
     private long commitIndex;
+
+    /** The oldest request that is not visible yet. A state that always lags a little never reaches the newest one. */
+    private long oldestEchoNanos = NEVER;
+
+    private long oldestCommitIndex;
     private volatile long freshNanos = NEVER;
 
     /** @param startNanos when this process began to respond to leaders */
@@ -32,11 +37,19 @@ final class Freshness {
         if (echo >= startNanos && echo <= nowNanos) {
             echoNanos = echo;
             commitIndex = leaderCommitIndex;
+            if (oldestEchoNanos == NEVER) {
+                oldestEchoNanos = echo;
+                oldestCommitIndex = leaderCommitIndex;
+            }
         }
     }
 
     /** Records that readers see the state at an index. */
     void visible(long appliedIndex) {
+        if (appliedIndex >= oldestCommitIndex) {
+            freshNanos = Math.max(freshNanos, oldestEchoNanos);
+            oldestEchoNanos = NEVER;
+        }
         if (echoNanos != NEVER && appliedIndex >= commitIndex) {
             freshNanos = Math.max(freshNanos, echoNanos);
             echoNanos = NEVER;

@@ -58,6 +58,7 @@ final class GroupFactory {
     private final Codec codec;
     private final PeerTransport transport;
     private final PayloadCache cache;
+    private final ApplyThread applyThread;
     private final Path snapshots;
     private final int snapshotEveryEntries;
 
@@ -67,6 +68,7 @@ final class GroupFactory {
             Codec codec,
             PeerTransport transport,
             PayloadCache cache,
+            ApplyThread applyThread,
             Path snapshots,
             int snapshotEveryEntries) {
         this.engine = engine;
@@ -74,6 +76,7 @@ final class GroupFactory {
         this.codec = codec;
         this.transport = transport;
         this.cache = cache;
+        this.applyThread = applyThread;
         this.snapshots = snapshots;
         this.snapshotEveryEntries = snapshotEveryEntries;
     }
@@ -181,7 +184,7 @@ final class GroupFactory {
         GroupPort port = new GroupPort(id, local, engine, timing, codec, log, transport, mayHaveGrantedLease);
         SnapshotFetcher receiver =
                 new SnapshotFetcher(engine, transport, snapshots.resolve(id + "-" + local.replicaId()));
-        RaftReplica group = new RaftReplica(id, local, engine, state, log, port, timing, receiver);
+        RaftReplica group = new RaftReplica(id, local, engine, state, log, port, timing, receiver, applyThread);
         port.bind(group);
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(id)
@@ -189,7 +192,7 @@ final class GroupFactory {
                 .setExecutor(port)
                 .setTransport(port)
                 .setStore(log)
-                .setStateMachine(group.applier())
+                .setStateMachine(group.groupState())
                 .setModelFactory(new Models())
                 .setRaftNodeReportListener(report -> {
                     if (report.getReason() == RaftNodeReportReason.FATAL_FAILURE) {

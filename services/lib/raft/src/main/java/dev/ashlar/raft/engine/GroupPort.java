@@ -59,7 +59,7 @@ import dev.ashlar.raft.wire.Envelope;
  *       disk hangs is excluded in the same way, since it could not persist its vote.
  *   <li>A replica that is not a voting member never asks for votes. MicroRaft counts the candidate's own vote without
  *       checking its membership, so a learner could win with one vote less than a majority, and lead without
- *       acknowledged entries.
+ *       acknowledged entries. Nor does a replica whose apply thread hangs, though it still votes.
  * </ol>
  */
 final class GroupPort implements RaftNodeExecutor, Transport {
@@ -241,7 +241,8 @@ final class GroupPort implements RaftNodeExecutor, Transport {
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-        if (isElectionBlocked(message) || (asksForVotes(message) && !isVoter())) {
+        if (isElectionBlocked(message)
+                || (asksForVotes(message) && (!isVoter() || owner.applier().hangs()))) {
             return;
         }
         if (message instanceof VoteResponse vote && vote.isGranted()) {

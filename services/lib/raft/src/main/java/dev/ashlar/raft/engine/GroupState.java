@@ -3,13 +3,11 @@ package dev.ashlar.raft.engine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.microraft.impl.statemachine.InternalCommitAware;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.StateMachine;
 import dev.ashlar.raft.state.StateDiskFullException;
 import dev.ashlar.raft.wire.Operation;
@@ -17,23 +15,24 @@ import dev.ashlar.raft.wire.Operation;
 /**
  * Adapter between MicroRaft and the state machine of a group. The state may be ahead of MicroRaft: after a restart
  * MicroRaft commits again from the last snapshot mark, and after a snapshot was installed from the index of that
- * snapshot. The state already contains later committed entries, which the adapter skips.
+ * snapshot. The state already contains later committed entries, which the {@link Applier} skips. It may also be behind,
+ * while entries that MicroRaft counts as applied wait for the apply thread.
  *
  * <p>MicroRaft treats an exception of the state machine as a result and applies the next entry, so this replica would
  * miss an entry that the others have (S3). After the first failure the adapter therefore applies nothing more, and the
  * replica is stopped.
  */
 final class GroupState implements io.microraft.statemachine.StateMachine, InternalCommitAware {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
 
     private static final Staged NOTHING = new Staged(0, Path.of(""));
 
     /** Receives the events of the state machine. */
     interface Listener {
-        void applied(long index, Operation operation);
+        /** Called after the {@link Applier} has taken an entry. */
+        void committed(long index, Operation operation);
 
-        /** Called after a membership change was applied. */
-        void membersApplied(long index);
+        /** Called after a membership change was committed. */
+        void membersCommitted(long index);
 
         /** Called after the state was durably replaced by a snapshot. */
         void installed(long index);
@@ -46,12 +45,13 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     }
 
     private final StateMachine state;
+    private final Applier applier;
     private final Listener listener;
     private Staged staged = NOTHING;
-    private boolean flushDue;
     private boolean failed;
 
-    GroupState(StateMachine state, Listener listener) {
+    GroupState(StateMachine state, Applier applier, Listener listener) {
+        this.applier = applier;
         this.state = state;
         this.listener = listener;
     }
@@ -68,6 +68,7 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
 
     /** Applies no further entries. */
     void stop() {
+        applier.stop();
         failed = true;
     }
 
@@ -111,34 +112,24 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
         if (failed) {
             return commitIndex;
         }
-        try {
-            switch (op) {
-                case Operation.Batch batch
-                when commitIndex > state.appliedIndex() ->
-                    state.apply(new LogEntry(commitIndex, batch.commands(), batch.origins()));
-                default -> advance(commitIndex);
-            }
-        } catch (StateDiskFullException e) {
-            // The state keeps the effects and writes them at the end of the turn, or as soon as the disk has space.
-            LOG.debug("index {} waits for disk space", commitIndex, e);
-        } catch (IOException | RuntimeException e) {
-            throw failed(e);
-        }
-        listener.applied(commitIndex, op);
+        commit(commitIndex, op instanceof Operation.Batch batch ? Optional.of(batch) : Optional.empty());
+        listener.committed(commitIndex, op);
         return commitIndex;
     }
 
-    private void advance(long index) {
-        if (!failed && index > state.appliedIndex()) {
-            state.advance(index);
+    private void commit(long index, Optional<Operation.Batch> batch) {
+        try {
+            applier.committed(index, batch);
+        } catch (IOException | RuntimeException e) {
+            throw failed(e);
         }
     }
 
     /** Applies a membership change, which only moves the applied index of the state. */
     @Override
     public void onInternalCommit(long commitIndex) {
-        advance(commitIndex);
-        listener.membersApplied(commitIndex);
+        commit(commitIndex, Optional.empty());
+        listener.membersCommitted(commitIndex);
     }
 
     /**
@@ -148,25 +139,6 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     @Override
     public void takeSnapshot(long commitIndex, Consumer<Object> snapshotChunkConsumer) {
         snapshotChunkConsumer.accept(new Operation.SnapshotRef(commitIndex));
-    }
-
-    /**
-     * Requests a flush after the next write. Taking a snapshot costs nothing else: its files are created when a peer
-     * asks for them.
-     */
-    void flushWhenWritten() {
-        flushDue = true;
-    }
-
-    /**
-     * Called when all applied entries are written. A flush for a snapshot starts only now: an earlier one would miss
-     * the snapshot's last entry, and the mark would be useless until the next flush.
-     */
-    void written() {
-        if (flushDue) {
-            flushDue = false;
-            state.requestFlush();
-        }
     }
 
     @Override
@@ -179,6 +151,9 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
             return;
         }
         try {
+            if (applier.isBehind()) {
+                throw new IllegalStateException("cannot install snapshot " + commitIndex + " during an apply");
+            }
             if (staged.index < commitIndex) {
                 throw new IllegalStateException(
                         "cannot install snapshot " + commitIndex + ": the received files are at index " + staged.index);

@@ -25,7 +25,8 @@ import dev.ashlar.raft.wire.ReadIndex;
  *   <li>Reports to other classes that the leader is alive, what it has committed, and which voters respond to this
  *       replica when it leads (S2).
  *   <li>Passes an offered snapshot to {@link SnapshotFetcher} first, which holds it back until the files have arrived.
- *   <li>Removes the entries for which the disk has no space from a request, and passes on the rest (S9).
+ *   <li>Removes the entries for which the disk has no space from a request, and passes on the rest (S9). A full
+ *       backlog of the {@link Applier} has the same effect.
  *   <li>{@link FollowerReads} handles questions for the read index and their answers.
  *   <li>MicroRaft handles every other message; its response echoes the send time of the message.
  * </ol>
@@ -59,7 +60,8 @@ final class Inbox {
         if (group.isStopped()
                 || envelope.toReplica() != group.local().replicaId()
                 || port.isElectionBlocked(message)
-                || (message instanceof TriggerLeaderElectionRequest && port.diskHangs())) {
+                || (message instanceof TriggerLeaderElectionRequest
+                        && (port.diskHangs() || group.applier().hangs()))) {
             return;
         }
         engine.touch(group);
@@ -67,7 +69,7 @@ final class Inbox {
         switch (message) {
             case AppendEntriesRequest request -> {
                 leaderHeard(request, envelope.echoNanos());
-                handled = withDiskSpace(request);
+                handled = acceptedPart(request);
             }
             case AppendEntriesSuccessResponse answer -> answered(answer.getSender(), answer.getTerm(), envelope);
             case AppendEntriesFailureResponse refusal -> {
@@ -120,13 +122,14 @@ final class Inbox {
     }
 
     /**
-     * Returns the request without the entries for which the disk has no space. With them MicroRaft would fail, and the
+     * Returns the request without the entries for which the backlog or the disk has no space.
+     * On a full disk MicroRaft would fail, and the
      * leader would get no response: if one more voter was down, the leader would step down, and nobody would serve
      * reads (S9).
      */
-    private AppendEntriesRequest withDiskSpace(AppendEntriesRequest request) {
+    private AppendEntriesRequest acceptedPart(AppendEntriesRequest request) {
         List<LogEntry> entries = request.getLogEntries();
-        return group.log().refuses(entries) && isNew(entries) && follows(request)
+        return (group.log().refuses(entries) || group.applier().isFull()) && isNew(entries) && follows(request)
                 ? PartOfRequest.storedEntriesOnly(group.node(), request)
                 : request;
     }

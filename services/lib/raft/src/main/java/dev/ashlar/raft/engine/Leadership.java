@@ -81,12 +81,12 @@ final class Leadership {
         transfer.filter(waiting -> waiting.target.equals(from)).ifPresent(waiting -> waiting.answered(sentNanos));
     }
 
-    /** Records that the first entry of a leader's term was applied. */
+    /** Records that the first entry of a leader's term is visible. */
     void newTermApplied(int term) {
         newTermApplied = term;
     }
 
-    /** Whether this leader has applied all entries of earlier terms. */
+    /** Whether the entries of earlier terms are visible on this leader. */
     boolean isCaughtUp() {
         return newTermApplied == node.state().term();
     }
@@ -107,7 +107,7 @@ final class Leadership {
                 lease.resume();
             }
         }
-        if (newTermApplied == raft.term()) {
+        if (isCaughtUp()) {
             lease.open();
         }
         lease.extend(raft.remoteVotingMembers(), raft.isVotingMember(node.getLocalEndpoint()), nowNanos);

@@ -12,6 +12,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
@@ -58,12 +60,14 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     private final Map<Integer, RaftReplica> running = new ConcurrentHashMap<>();
     private final SharedLog log;
     private final Syncer syncer;
+    private final ExecutorService applyThread = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("ashlar-apply").daemon().factory());
     private final EngineLoop loop = new EngineLoop();
     private final TcpTransport transport;
     private final Engine engine;
     private final GroupFactory factory;
 
-    private MicroRaftHost(Vertx vertx, HostOptions options, SharedLog log) throws IOException {
+    private MicroRaftHost(Vertx vertx, HostOptions options, SharedLog log, boolean allEntriesHeavy) throws IOException {
         this.options = options;
         this.timing = new Timing(options.heartbeatMs(), options.electionMs());
         this.log = log;
@@ -79,6 +83,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
                 codec,
                 transport,
                 new PayloadCache(options.cacheBytes()),
+                new ApplyThread(applyThread, allEntriesHeavy),
                 options.dataDir().resolve("snapshots"),
                 Timing.SNAPSHOT_EVERY_ENTRIES);
     }
@@ -90,6 +95,11 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
      *     message says what to do
      */
     public static MicroRaftHost open(Vertx vertx, HostOptions options) throws IOException {
+        return open(vertx, options, false);
+    }
+
+    /** Like {@link #open(Vertx, HostOptions)}; tests can have the apply thread apply every entry. */
+    public static MicroRaftHost open(Vertx vertx, HostOptions options, boolean allEntriesHeavy) throws IOException {
         Path snapshots = options.dataDir().resolve("snapshots");
         FileTree.delete(snapshots);
         SharedLog log = SharedLog.open(
@@ -98,7 +108,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
                         options.segmentBytes(), LOG_SEGMENTS_TARGET * options.segmentBytes(), options.minFreeBytes()),
                 options.nodeId());
         try {
-            MicroRaftHost host = new MicroRaftHost(vertx, options, log);
+            MicroRaftHost host = new MicroRaftHost(vertx, options, log, allEntriesHeavy);
             host.loop.start(
                     host.transport.eventLoop(), host.engine::turn, e -> host.engine.fail("a turn failed: " + e, e));
             host.engine.post(host::housekeep);
@@ -182,7 +192,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
                             forget(groupId);
                             done.whenComplete((_, _) -> engine.post(group::discardSnapshots));
                         }
-                        close(group, done);
+                        group.applier().whenReleased(() -> close(group, done));
                     }));
         });
         return done;
@@ -296,6 +306,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
             failure = new IOException("interrupted while closing", e);
         }
         transport.close();
+        applyThread.shutdown();
         syncer.close();
         log.close();
         if (failure != null) {

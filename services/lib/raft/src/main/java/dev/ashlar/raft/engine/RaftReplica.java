@@ -31,9 +31,9 @@ import dev.ashlar.raft.wire.Operation;
  * One replica of a group. It connects the MicroRaft node, the log, the state machine and the clients, and decides when
  * each part runs. The work is in the parts: {@link Inbox} for messages, {@link Proposals} for commands,
  * {@link ReadBarriers} and {@link FollowerReads} for reads, {@link Reconfiguration} for changes of leader and members, {@link Leadership}, {@link Elections}, {@link Freshness},
- * {@link StatusBoard}.
+ * {@link StatusBoard}, and {@link Applier} for committed entries.
  */
-final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
+final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier.Owner {
     private static final Logger LOG = LoggerFactory.getLogger(RaftReplica.class);
 
     private final int id;
@@ -42,14 +42,14 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     private final StateMachine state;
     private final RaftStoreAdapter log;
     private final GroupPort port;
-    private final GroupState applier;
+    private final GroupState groupState;
     private final SnapshotFetcher snapshots;
     private final Timing timing;
     private final Leadership leadership;
     private final DiskHandOver diskHandOver;
     private final Proposals proposals;
     private final StatusBoard status;
-    private final WritePace pace;
+    private final Applier applier;
     private final ReadBarriers barriers;
     private final FollowerReads followerReads;
     private final Freshness freshness;
@@ -68,7 +68,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
             RaftStoreAdapter log,
             GroupPort port,
             Timing timing,
-            SnapshotFetcher snapshots) {
+            SnapshotFetcher snapshots,
+            ApplyThread applyThread) {
         this.id = id;
         this.local = local;
         this.engine = engine;
@@ -81,14 +82,15 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         this.diskHandOver = new DiskHandOver(leadership);
         this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
         this.status = new StatusBoard(id, local, state.appliedIndex(), this::leadershipLost);
-        this.applier = new GroupState(state, this);
-        this.trim = new LogTrim(log, engine::clockNanos, applier::flushWhenWritten);
+        this.applier = new Applier(state, engine, applyThread, this);
+        this.groupState = new GroupState(state, applier, this);
+        // A flush before the write would miss the last entry of the snapshot, whose mark would then be useless.
+        this.trim = new LogTrim(log, engine::clockNanos, () -> applier.whenVisible(state::requestFlush));
         this.barriers = new ReadBarriers(engine, this);
         this.followerReads = new FollowerReads(engine, this, port, barriers);
         this.freshness = new Freshness(engine.clockNanos());
         this.inbox = new Inbox(engine, this, port, snapshots, status, freshness);
         this.reconfiguration = new Reconfiguration(engine, this, leadership);
-        this.pace = new WritePace(state, engine, () -> engine.touch(this));
     }
 
     void bind(RaftNodeImpl raft) {
@@ -99,7 +101,11 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         trim.bind(raft);
     }
 
-    GroupState applier() {
+    GroupState groupState() {
+        return groupState;
+    }
+
+    Applier applier() {
         return applier;
     }
 
@@ -163,8 +169,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     }
 
     @Override
-    public boolean leaseValid() {
-        return answersReads(engine.clockNanos());
+    public boolean leaseValid(int scope) {
+        return answersReads(engine.clockNanos()) && applier.visibility().isCurrent(scope);
     }
 
     /** While a full disk blocks the engine, followers may have applied entries that this state has not written. */
@@ -179,13 +185,13 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     }
 
     @Override
-    public void readBarrier(Runnable ready, Consumer<Command.Failure> failed) {
+    public void readBarrier(int scope, Runnable ready, Consumer<Command.Failure> failed) {
         if (engine.blocked()) {
             failed.accept(Command.Failure.NOT_LEADER);
         } else {
             engine.post(() -> {
                 if (leads()) {
-                    barriers.add(ready, failed);
+                    barriers.add(scope, ready, failed);
                 } else {
                     followerReads.add(ready, failed);
                 }
@@ -258,6 +264,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         leadership.checkQuorum();
         if (port.diskHangs()) {
             diskHandOver.check(engine.syncNumber(), engine.now());
+        } else if (applier.hangs()) {
+            // Negative, so that no sync has the same number.
+            diskHandOver.check(-1 - applier.visibility().index(), engine.now());
         }
     }
 
@@ -272,7 +281,15 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
 
     private CompletableFuture<?> replicate(Operation.Batch batch) {
         engine.touch(this);
-        return node.replicate(batch);
+        CompletableFuture<Void> visible = new CompletableFuture<>();
+        node.replicate(batch).whenComplete((_, error) -> {
+            if (error == null) {
+                applier.whenVisible(() -> visible.complete(null));
+            } else {
+                visible.completeExceptionally(error);
+            }
+        });
+        return visible;
     }
 
     private void transferEnded() {
@@ -290,6 +307,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
 
     private void leadershipLost() {
         leadership.endLease();
+        barriers.failConfirmed();
         proposals.refuse();
     }
 
@@ -301,21 +319,31 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     }
 
     @Override
-    public void applied(long index, Operation operation) {
-        pace.applied(operation);
+    public Entry entry(long index) {
+        return (Entry) node.state().log().getLogEntry(index);
+    }
+
+    @Override
+    public void touch() {
         engine.touch(this);
-        var entry = node.state().log().getLogEntry(index);
+    }
+
+    @Override
+    public void committed(long index, Operation operation) {
+        engine.touch(this);
+        Entry entry = entry(index);
         if (operation instanceof Operation.NewTerm) {
-            leadership.newTermApplied(entry.getTerm());
-            engine.proposeLater(this);
+            applier.whenVisible(() -> {
+                leadership.newTermApplied(entry.getTerm());
+                engine.proposeLater(this);
+            });
         }
-        ((Entry) entry).dropOperation();
+        entry.dropOperation();
         trim.applied(index);
     }
 
     @Override
-    public void membersApplied(long index) {
-        pace.advanced();
+    public void membersCommitted(long index) {
         engine.touch(this);
         trim.applied(index);
     }
@@ -328,7 +356,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
         }
         stateFault = cause.getMessage() == null ? cause.toString() : cause.getMessage();
         LOG.error("group {}: replica {} stops: {}", id, local, stateFault, cause);
-        applier.stop();
+        groupState.stop();
         leadership.endLease();
         engine.touch(this);
         // Posted, because MicroRaft is still running the task that failed.
@@ -348,13 +376,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
 
     /** Makes the effects of the turn visible. Called for every replica that was touched in the turn. */
     void endTurn() throws IOException {
-        if (stateFault.isEmpty()) {
-            pace.endTurn(leads() || followerReads.awaitState());
-        }
-        if (pace.isWritten()) {
-            freshness.visible(state.appliedIndex());
-            applier.written();
-        }
+        applier.endTurn(leads() || followerReads.awaitState());
+        long visibleIndex = applier.visibility().index();
+        freshness.visible(visibleIndex);
         if (!isStopped()) {
             leadership.extendLease(engine.now());
             leadership.beginTransfer(engine.now());
@@ -362,7 +386,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
                 engine.post(leadership::tryTransfer);
             }
             port.endTurn();
-            followerReads.endTurn(pace.isWritten() ? state.appliedIndex() : 0);
+            barriers.endTurn(visibleIndex);
+            followerReads.endTurn(visibleIndex);
         }
         publish(false);
     }
@@ -417,6 +442,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
 
     /** Records the new position of a log entry that was moved. */
     void entryMoved(long index, LogPosition position) {
+        applier.entryMoved(index, position);
         LogEntry entry = node.state().log().getLogEntry(index);
         if (entry != null) {
             ((Entry) entry).stored(position, engine.log()::read);
@@ -430,6 +456,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     void halted() {
         leadership.halted();
         proposals.halted();
+        applier.stop();
+        barriers.failConfirmed();
         followerReads.failAll();
         publish(true);
     }
@@ -445,6 +473,6 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener {
     private void publish(boolean now) {
         RaftState raft = node.state();
         GroupStatus.Role role = isStopped() ? GroupStatus.Role.STOPPED : StatusParts.role(raft);
-        status.publish(role, raft, state.appliedIndex(), engine.now(), now);
+        status.publish(role, raft, applier.visibility().index(), engine.now(), now);
     }
 }

@@ -37,7 +37,8 @@ import dev.ashlar.raft.wire.Endpoint;
  *       changed.
  *   <li>When the files are complete, the mark of the snapshot is written to the log. Once the mark is durable, the next
  *       repetition of the message is let through: MicroRaft installs the snapshot, and the state takes over the
- *       directory. If the disk is full by then, a later repetition does; the files stay.
+ *       directory. If the disk is full by then, or the apply thread has the state, a later repetition does; the files
+ *       stay.
  * </ol>
  *
  * <p>A crash at any point leaves either the old state and an unused mark, or the new state and its mark. One instance
@@ -103,12 +104,13 @@ final class SnapshotFetcher {
             return true;
         }
         offeredIndex = request.getSnapshotIndex();
-        long held = Math.max(group.applier().stagedIndex(), group.state().appliedIndex());
+        long held = Math.max(group.groupState().stagedIndex(), group.state().appliedIndex());
         if (held >= offeredIndex) {
             // The order matters: the last check stops readers, which is useless while the disk has no space.
             return group.log().mark(chunk) <= engine.outbox().durableSync()
+                    && !group.applier().isBehind()
                     && mayInstall(group)
-                    && group.applier().isReadyToInstall(offeredIndex);
+                    && group.groupState().isReadyToInstall(offeredIndex);
         }
         if (!fetching && !discarded && isPauseOver() && mayFit()) {
             start(group, Endpoint.memberOf(request.getSender()).nodeId());
@@ -117,7 +119,7 @@ final class SnapshotFetcher {
     }
 
     private boolean mayInstall(RaftReplica group) {
-        boolean may = group.applier().mayInstall(offeredIndex);
+        boolean may = group.groupState().mayInstall(offeredIndex);
         boolean full = !may && !group.isStopped();
         if (full && !lacksDiskSpace) {
             LOG.warn("group {}: no disk space to install the snapshot; this replica lags until there is", group.id());
@@ -147,7 +149,7 @@ final class SnapshotFetcher {
     }
 
     private void start(RaftReplica group, String fromNode) {
-        group.applier().unstage();
+        group.groupState().unstage();
         SnapshotDirectory into;
         try {
             into = directory();
@@ -186,7 +188,7 @@ final class SnapshotFetcher {
                                 cause(error));
                     } else {
                         LOG.info("group {}: received a snapshot at index {}", group.id(), index);
-                        group.applier().stage(index, into.path());
+                        group.groupState().stage(index, into.path());
                         pauseAfter(index, offered, group.id(), fromNode);
                     }
                 }));
@@ -242,7 +244,7 @@ final class SnapshotFetcher {
         }
         lacksDiskSpace = false;
         if (arriving.isPresent()) {
-            group.applier().unstage();
+            group.groupState().unstage();
             Path needless = arriving.get().path();
             arriving = Optional.empty();
             remove(needless);

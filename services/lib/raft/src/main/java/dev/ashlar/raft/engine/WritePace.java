@@ -55,13 +55,17 @@ final class WritePace {
      * Writes now, or schedules the write for a later turn.
      *
      * @param hasReaders whether readers may wait for the applied entries
+     * @return false when the write is due but the state refuses it, because it would have to wait
      */
-    void endTurn(boolean hasReaders) throws IOException {
+    boolean endTurn(boolean hasReaders) throws IOException {
         if (!due) {
-            return;
+            return true;
         }
         long waitNanos = hasReaders || awaited ? 0 : writtenNanos + PERIOD_NANOS - engine.now();
         if (waitNanos <= 0) {
+            if (!state.tryWrite()) {
+                return false;
+            }
             state.endOfTurn();
             due = false;
             awaited = false;
@@ -73,6 +77,7 @@ final class WritePace {
                 touch.run();
             });
         }
+        return true;
     }
 
     /** Whether all applied entries are visible to readers. */

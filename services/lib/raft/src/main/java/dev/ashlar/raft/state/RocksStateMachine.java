@@ -37,7 +37,7 @@ import dev.ashlar.raft.StateMachine;
  * </ol>
  *
  * <p>Threads: see {@link StateMachine}. A subclass may read written data, and open and scan views, on any thread.
- * Everything else belongs to the engine thread.
+ * Everything else belongs to the thread that owns the state.
  */
 public abstract class RocksStateMachine implements StateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(RocksStateMachine.class);
@@ -86,7 +86,7 @@ public abstract class RocksStateMachine implements StateMachine {
      */
     protected abstract void applyEntry(LogEntry entry) throws IOException;
 
-    /** Called before the turn is written: the last chance to add to the batch, for example counters. */
+    /** Called before each attempt to write the turn: the last chance to add to the batch, for example counters. */
     protected abstract void beforeWrite();
 
     /**
@@ -275,9 +275,7 @@ public abstract class RocksStateMachine implements StateMachine {
 
     @Override
     public final void endOfTurn() throws IOException {
-        if (!isWritten() || !batch.isEmpty()) {
-            write();
-        }
+        write();
         outcomes.reportApplied();
     }
 
@@ -285,12 +283,27 @@ public abstract class RocksStateMachine implements StateMachine {
         return database.durability().writtenIndex() == applied;
     }
 
-    private void write() throws IOException {
+    @Override
+    public final boolean tryWrite() throws IOException {
+        return write(false);
+    }
+
+    @Override
+    public final void write() throws IOException {
+        write(true);
+    }
+
+    private boolean write(boolean mayWait) throws IOException {
+        if (isWritten() && batch.isEmpty()) {
+            return true;
+        }
         long index = applied;
         beforeWrite();
         batch.put(StateFormat.APPLIED, Numbers.toBytes(index));
         try {
-            database.write(batch, index);
+            if (!database.write(batch, index, mayWait)) {
+                return false;
+            }
         } catch (RocksDBException e) {
             outcomes.reportUnknown();
             throw database.fault("write", e);
@@ -298,6 +311,7 @@ public abstract class RocksStateMachine implements StateMachine {
         batch.clear();
         turnValues.clear();
         afterWrite();
+        return true;
     }
 
     // ---- durability

@@ -18,6 +18,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
@@ -56,6 +57,8 @@ public final class StateDatabase {
     private final OpenViews views = new OpenViews(guard);
     private final Durability durability = new Durability();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
+    private final WriteOptions noStallOptions =
+            new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final ReadOptions readOptions = new ReadOptions();
     private final ReadOptions coldReadOptions = new ReadOptions().setFillCache(false);
     private final AtomicBoolean flushRequested = new AtomicBoolean();
@@ -222,6 +225,7 @@ public final class StateDatabase {
 
     private void freeOptions() {
         writeOptions.close();
+        noStallOptions.close();
         readOptions.close();
         coldReadOptions.close();
     }
@@ -450,17 +454,25 @@ public final class StateDatabase {
     /**
      * Writes a batch that brings the state to an index and contains that index.
      *
+     * @param mayWait whether to wait during a write stall of RocksDB
+     * @return false when nothing was written because of a write stall
      * @throws RocksDBException when nothing was written; pass it to {@link #fault}
      * @throws IOException when the database is closed
      */
-    void write(TurnBatch batch, long index) throws IOException, RocksDBException {
+    boolean write(TurnBatch batch, long index, boolean mayWait) throws IOException, RocksDBException {
         long stamp = guard.enter();
         try (WriteBatch nativeBatch = batch.toNative()) {
-            opened().write(writeOptions, nativeBatch);
+            opened().write(mayWait ? writeOptions : noStallOptions, nativeBatch);
+        } catch (RocksDBException e) {
+            if (!mayWait && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
+                return false;
+            }
+            throw e;
         } finally {
             guard.exit(stamp);
         }
         durability.written(index);
+        return true;
     }
 
     /** Written and durable indexes of this database. */

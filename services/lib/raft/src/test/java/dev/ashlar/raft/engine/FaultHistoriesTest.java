@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,7 +16,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /**
  * Seeded histories of kills, pauses, partitions and leadership transfers, in virtual time. After each disturbance that
  * leaves a majority, every group must have a leader that commits within three seconds. In every fourth history one node
- * is of an earlier version, which does not know the read index. The message of a failure contains the seed.
+ * is of an earlier version, which does not know the read index. In two of three, some or all entries are heavy.
+ * The message of a failure contains the seed.
  */
 class FaultHistoriesTest {
     private static final long SECOND = 1_000_000_000L;
@@ -59,8 +61,20 @@ class FaultHistoriesTest {
         assertCaught(4_000, cluster -> cluster.readsJoinSentQuestions = true);
     }
 
-    private void assertCaught(long firstSeed, Consumer<SimCluster> plant) {
-        assertThatThrownBy(() -> {
+    /** Negative control: the leader serves a read while a follower already shows an entry that the leader does not. */
+    @Test
+    void aReadThatDoesNotWaitForTheApplyThreadIsCaught() {
+        assertCaught(5_000, cluster -> cluster.leaseReadsDoNotWait = true).hasMessageContaining("a read by lease");
+    }
+
+    @Test
+    void aReadThatWaitsForAnotherScopeIsCaught() {
+        assertCaught(6_000, cluster -> cluster.barriersWaitForAnotherScope = true)
+                .hasMessageContaining("a read of group");
+    }
+
+    private AbstractThrowableAssert<?, ?> assertCaught(long firstSeed, Consumer<SimCluster> plant) {
+        return assertThatThrownBy(() -> {
                     for (long seed = 1; seed <= 60; seed++) {
                         history(directory, firstSeed + seed, 3, 2, plant);
                     }
@@ -72,6 +86,7 @@ class FaultHistoriesTest {
             throws IOException {
         Path place = Files.createDirectory(directory.resolve("seed-" + seed));
         SimCluster cluster = new SimCluster(seed, nodes, groups, 16, place);
+        cluster.heavyEvery = SimApplyThread.heavyEvery(seed);
         plant.accept(cluster);
         if (seed % 4 == 0) {
             cluster.ofEarlierVersion.add(cluster.nodes().getFirst().id);

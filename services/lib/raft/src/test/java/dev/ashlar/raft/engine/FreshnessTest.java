@@ -49,6 +49,19 @@ class FreshnessTest extends SimClusterTest {
         assertThat(group.stalenessMs()).isGreaterThan(5_000);
     }
 
+    @Test
+    void aReplicaThatAlwaysLagsALittleStaysFresh() {
+        cluster = new SimCluster(7, 3, 1, 1_000, directory);
+        Freshness freshness = new Freshness(0);
+
+        for (long index = 1; index <= 100; index++) {
+            freshness.heard(index * SECOND, index, index * SECOND);
+            freshness.visible(index - 1);
+        }
+
+        assertThat(freshness.ageMs(100 * SECOND)).isBetween(1_000L, 2_000L);
+    }
+
     /** MicroRaft counts the responses of a learner when it checks the quorum of a leader. */
     @Test
     void aLeaderThatOnlyReachesALearnerStepsDown() {

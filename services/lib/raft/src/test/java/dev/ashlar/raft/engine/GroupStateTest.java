@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.StateMachine;
+import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.raft.wire.Operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,7 +23,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  */
 class GroupStateTest {
     private final List<Exception> told = new ArrayList<>();
-    private final GroupState state = new GroupState(new Failing(), new Listener());
+    private final Failing failing = new Failing();
+    private final Engine engine = new Engine(() -> 0, new Random(1), null, null, null, () -> {});
+    private final Applier applier = new Applier(failing, engine, new ApplyThread(Runnable::run, false), new Listener());
+    private final GroupState state = new GroupState(failing, applier, new Listener());
 
     @Test
     void anEntryThatCannotBeApplied() {
@@ -46,14 +51,22 @@ class GroupStateTest {
         assertThat(told).hasSize(1);
     }
 
-    private final class Listener implements GroupState.Listener {
+    private final class Listener implements GroupState.Listener, Applier.Owner {
         @Override
-        public void applied(long index, Operation operation) {
+        public Entry entry(long index) {
+            throw new AssertionError("no entry is heavy");
+        }
+
+        @Override
+        public void touch() {}
+
+        @Override
+        public void committed(long index, Operation operation) {
             throw new AssertionError("nothing was applied");
         }
 
         @Override
-        public void membersApplied(long index) {}
+        public void membersCommitted(long index) {}
 
         @Override
         public void installed(long index) {
@@ -79,6 +92,9 @@ class GroupStateTest {
 
         @Override
         public void advance(long index) {}
+
+        @Override
+        public void write() {}
 
         @Override
         public void endOfTurn() {}

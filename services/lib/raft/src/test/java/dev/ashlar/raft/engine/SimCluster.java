@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.Scope;
 
 /**
  * A cluster in virtual time, together with the commands that its clients know to be acknowledged. {@link #check} is
@@ -33,7 +34,20 @@ final class SimCluster {
     /** For each group, the number of commands that clients have seen in a state, by a read or an acknowledgement. */
     private final Map<Integer, Integer> seen = new HashMap<>();
 
+    /** Like {@link #seen}, up to the last command of each scope. */
+    private final int[][] seenInScope;
+
+    private int reads;
     private int followerReads;
+
+    /** Every command whose number is a multiple of this one is heavy, and some writes stall; 0 for neither. */
+    int heavyEvery;
+
+    /** Planted fault: a read by lease does not wait for the apply thread. */
+    boolean leaseReadsDoNotWait;
+
+    /** Planted fault: a read barrier waits for the entries of another scope. */
+    boolean barriersWaitForAnotherScope;
     /** Planted fault: disks report a sync before they have written. */
     boolean lyingDisk;
     /** Planted fault: a read is answered by a question for the read index that was sent before the read began. */
@@ -58,6 +72,7 @@ final class SimCluster {
     SimCluster(long seed, int nodeCount, int groupCount, int snapshotEvery, Path directory) {
         world = new SimWorld(seed);
         this.groupCount = groupCount;
+        this.seenInScope = new int[groupCount][SimState.SCOPES];
         this.snapshotEvery = snapshotEvery;
         for (int i = 0; i < nodeCount; i++) {
             String id = "store-" + i + ".000000000000000" + i;
@@ -148,12 +163,14 @@ final class SimCluster {
             return;
         }
         boolean follows = !node.group(group).leads();
-        AtomicInteger expected = new AtomicInteger(seen.getOrDefault(group, 0));
+        int scope = follows || reads++ % 2 == 0 ? Scope.ALL : SimState.scopeOf(reads);
+        AtomicInteger expected = new AtomicInteger(seen(group, scope));
         if (readsJoinSentQuestions) {
-            world.at(JOINS_AFTER_NANOS, () -> expected.set(seen.getOrDefault(group, 0)));
+            world.at(JOINS_AFTER_NANOS, () -> expected.set(seen(group, scope)));
         }
         node.barrier(
                 group,
+                barriersWaitForAnotherScope && scope != Scope.ALL ? SimState.scopeOf(scope + 1L) : scope,
                 () -> {
                     checkSeen(group, node, expected.get(), "a read");
                     sees(group, node);
@@ -163,7 +180,15 @@ final class SimCluster {
     }
 
     private void sees(int group, SimNode node) {
-        seen.merge(group, node.state(group).applied().size(), Math::max);
+        List<Long> commands = node.state(group).applied();
+        for (int at = seen(group, Scope.ALL); at < commands.size(); at++) {
+            seenInScope[group][SimState.scopeOf(commands.get(at))] = at + 1;
+        }
+        seen.merge(group, commands.size(), Math::max);
+    }
+
+    private int seen(int group, int scope) {
+        return scope == Scope.ALL ? seen.getOrDefault(group, 0) : seenInScope[group][scope];
     }
 
     /** All replicas apply the same commands in the same order, so their number says which ones a state contains. */
@@ -230,8 +255,17 @@ final class SimCluster {
                 throw new AssertionError("two leaders of group " + group + " in term " + status.term());
             }
         }
-        if (node.group(group).leaseValid()) {
-            checkSeen(group, node, seen.getOrDefault(group, 0), "a read by lease");
+        if (node.group(group).leaseValid(Scope.NONE)) {
+            checkReadByLease(group, node, Scope.ALL);
+            for (int scope = 0; scope < SimState.SCOPES; scope++) {
+                checkReadByLease(group, node, scope);
+            }
+        }
+    }
+
+    private void checkReadByLease(int group, SimNode node, int scope) {
+        if (leaseReadsDoNotWait || node.group(group).leaseValid(scope)) {
+            checkSeen(group, node, seen(group, scope), "a read by lease");
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.log.LogCrash;
 import dev.ashlar.raft.log.LogOptions;
@@ -145,6 +146,10 @@ final class SimNode {
         }
     }
 
+    SimApplyThread applyThread() {
+        return process.orElseThrow().applyThread;
+    }
+
     boolean logIsFull() {
         return process.orElseThrow().log.full();
     }
@@ -194,6 +199,7 @@ final class SimNode {
 
     private final class Process implements PeerTransport, Syncer {
         private final Codec codec = new Codec(new Models());
+        private final SimApplyThread applyThread = new SimApplyThread(cluster, this::besideTheEngine);
         private final SharedLog log;
         private final Engine engine;
         private final GroupFactory factory;
@@ -216,6 +222,7 @@ final class SimNode {
                     this,
                     // Every other node keeps no payloads in memory and reads them from the log again.
                     new PayloadCache((id.charAt(id.length() - 1) & 1) == 0 ? 0 : 8 << 10),
+                    new ApplyThread(applyThread, false),
                     directory.resolve("snapshots"),
                     cluster.snapshotEvery);
             stored.entrySet().removeIf(found -> {
@@ -240,6 +247,7 @@ final class SimNode {
         private void run(int group, Placed replica, StoredGroup found) throws IOException {
             SimState old = states.get(group);
             SimState state = old == null ? new SimState(() -> flushLater(group)) : old.crashed(() -> flushLater(group));
+            state.runsOn(applyThread);
             states.put(group, state);
             groups.put(
                     group,
@@ -294,6 +302,19 @@ final class SimNode {
             }
             action.run();
             turns();
+        }
+
+        /** Runs an action of another thread, which the engine notices a little later. */
+        private void besideTheEngine(Runnable action) {
+            if (dead) {
+                return;
+            }
+            if (paused) {
+                whilePaused.add(() -> besideTheEngine(action));
+                return;
+            }
+            action.run();
+            world.at(world.random.nextLong(1_000_000), () -> happens(() -> {}));
         }
 
         private void turns() {
@@ -474,8 +495,12 @@ final class SimNode {
 
     /** Requests a read barrier. On a paused process the request runs first after the pause. */
     void barrier(int group, Runnable ready, Consumer<Command.Failure> failed) {
+        barrier(group, Scope.ALL, ready, failed);
+    }
+
+    void barrier(int group, int scope, Runnable ready, Consumer<Command.Failure> failed) {
         Process p = process.orElseThrow();
-        p.groups.get(group).readBarrier(ready, failed);
+        p.groups.get(group).readBarrier(scope, ready, failed);
         p.submitted();
     }
 

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.Command;
@@ -20,6 +21,9 @@ import dev.ashlar.raft.transport.NoDiskSpaceException;
  * ({@link #crashed}), as with RocksDB without its own log.
  */
 final class SimState implements StateMachine {
+    /** Number of scopes. A command changes one of them, by its number. */
+    static final int SCOPES = 3;
+
     private static final String FILE = "state";
 
     private final List<Long> applied = new ArrayList<>();
@@ -41,6 +45,7 @@ final class SimState implements StateMachine {
     private boolean snapshotsAreOld;
     private boolean damaged;
     private boolean everDamaged;
+    private Optional<SimApplyThread> thread = Optional.empty();
 
     SimState(Runnable flushSoon) {
         this.flushSoon = flushSoon;
@@ -56,6 +61,11 @@ final class SimState implements StateMachine {
         next.durable = durable;
         next.durableIndex = durableIndex;
         return next;
+    }
+
+    /** Lets the apply thread of a process decide which entries are heavy, and which writes stall. */
+    void runsOn(SimApplyThread applyThread) {
+        thread = Optional.of(applyThread);
     }
 
     /** Makes the next entry fail; a later one could be applied. */
@@ -135,7 +145,29 @@ final class SimState implements StateMachine {
     }
 
     @Override
+    public boolean isHeavy(LogEntry entry) {
+        return thread.isPresent()
+                && entry.commands().stream().anyMatch(command -> thread.get().isHeavy(decode(command)));
+    }
+
+    @Override
+    public int scopeOf(byte[] command) {
+        return scopeOf(decode(command));
+    }
+
+    static int scopeOf(long number) {
+        return (int) (number % SCOPES);
+    }
+
+    private static long decode(byte[] command) {
+        return ByteBuffer.wrap(command).getLong();
+    }
+
+    @Override
     public void apply(LogEntry entry) throws IOException {
+        if (isHeavy(entry) && !thread.orElseThrow().isCurrent()) {
+            throw new IllegalStateException("the engine thread applies the heavy entry " + entry.index());
+        }
         if (damaged) {
             damaged = false;
             throw new IOException("a block is not what was written");
@@ -144,7 +176,7 @@ final class SimState implements StateMachine {
             throw new AssertionError("entry " + entry.index() + " applied at " + appliedIndex);
         }
         for (int i = 0; i < entry.commands().size(); i++) {
-            applied.add(ByteBuffer.wrap(entry.commands().get(i)).getLong());
+            applied.add(decode(entry.commands().get(i)));
             if (!entry.origins().isEmpty()) {
                 Command origin = entry.origins().get(i);
                 outcomes.add(((SimCommand) origin).acknowledged());
@@ -159,13 +191,27 @@ final class SimState implements StateMachine {
     }
 
     @Override
-    public void endOfTurn() throws IOException {
+    public boolean tryWrite() throws IOException {
+        if (thread.isPresent() && thread.get().stallsWrite()) {
+            return false;
+        }
+        write();
+        return true;
+    }
+
+    @Override
+    public void write() throws IOException {
         if (diskFull) {
             throw new StateDiskFullException("no space left", new IOException("planted"));
         }
         writes += written < applied.size() ? 1 : 0;
         written = applied.size();
         writtenIndex = appliedIndex;
+    }
+
+    @Override
+    public void endOfTurn() throws IOException {
+        write();
         List<Runnable> told = List.copyOf(outcomes);
         outcomes.clear();
         told.forEach(Runnable::run);

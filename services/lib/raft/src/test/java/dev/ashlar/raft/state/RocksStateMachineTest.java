@@ -4,10 +4,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.rocksdb.AbstractEventListener;
+import org.rocksdb.AbstractEventListener.EnabledEventCallback;
+import org.rocksdb.FlushJobInfo;
+import org.rocksdb.RocksDB;
 
 import dev.ashlar.raft.LogEntry;
 
@@ -54,6 +59,42 @@ class RocksStateMachineTest {
         register.endOfTurn();
         assertThat(command.applied).isEqualTo(1);
         assertThat(command.failed).isZero();
+    }
+
+    @Test
+    void aStalledWriteIsRefusedAndCanBeRepeated() throws IOException {
+        CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
+        try (AbstractEventListener hangingFlush = new AbstractEventListener(EnabledEventCallback.ON_FLUSH_BEGIN) {
+            @Override
+            public void onFlushBegin(RocksDB db, FlushJobInfo flush) {
+                diskAnswers.join();
+            }
+        }) {
+            fixture.resources.options().setListeners(List.of(hangingFlush));
+            try (Register stalled = fixture.open("stalled")) {
+                int index = 0;
+                OutcomeCounter last;
+                try {
+                    do {
+                        assertThat(++index)
+                                .as("entries before the memtables are full")
+                                .isLessThan(200);
+                        stalled.endOfTurn();
+                        last = new OutcomeCounter("k" + index + "=" + "t".repeat(500_000));
+                        stalled.apply(new LogEntry(index, List.of(last.bytes()), List.of(last)));
+                    } while (stalled.tryWrite());
+                } finally {
+                    diskAnswers.complete(null);
+                }
+                assertThat(stalled.raw("k" + index)).isEmpty();
+
+                stalled.endOfTurn();
+
+                assertThat(stalled.raw("k" + index)).isPresent();
+                assertThat(last.applied).isEqualTo(1);
+                assertThat(last.failed).isZero();
+            }
+        }
     }
 
     @Test

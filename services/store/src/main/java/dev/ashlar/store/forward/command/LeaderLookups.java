@@ -12,6 +12,7 @@ import jakarta.inject.Singleton;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.raft.Command;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.store.kv.KeyspaceRef;
 import dev.ashlar.store.kv.KvCallback;
 import dev.ashlar.store.kv.KvCommand;
@@ -22,8 +23,8 @@ import dev.ashlar.store.kv.RangeKeys;
 import dev.ashlar.store.replica.Replica;
 
 /**
- * What the leader of a shard looks up before a command goes into the log, or in place of it. Every replica applies an
- * entry on the thread of its engine, so searches have no place there.
+ * What the leader of a shard looks up before a command goes into the log, or in place of it. Later writes of the shard
+ * wait while an entry is applied, so searches have no place there.
  *
  * <ol>
  *   <li>The deletion of a range: finds its keys, and has them deleted by name ({@link RangeEntry}). With an
@@ -80,6 +81,7 @@ public class LeaderLookups {
     void read(Replica replica, KeyspaceRef keyspace, KvCommand.Txn txn, KvCallback told) {
         whenLeading(
                 replica,
+                keyspace.tenant(),
                 reads,
                 told,
                 () -> told.applied(replica.kv().keys(keyspace).read(txn)));
@@ -87,7 +89,12 @@ public class LeaderLookups {
 
     /** Answers with {@link KvResult.HeldLocks}. */
     void find(Replica replica, KvCommand.FindLocks question, KvCallback told) {
-        whenLeading(replica, searches, told, () -> told.applied(replica.kv().heldLocks(question, replica.nowMs())));
+        whenLeading(
+                replica,
+                Scope.ALL,
+                searches,
+                told,
+                () -> told.applied(replica.kv().heldLocks(question, replica.nowMs())));
     }
 
     /** Deletes one part of a range; {@code told} gets {@link KvResult.RangeDeleted}. */
@@ -98,7 +105,7 @@ public class LeaderLookups {
             Optional<String> idempotencyKey,
             int format,
             KvCallback told) {
-        whenLeading(replica, searches, told, () -> {
+        whenLeading(replica, keyspace.tenant(), searches, told, () -> {
             RangeKeys found = replica.kv().keys(keyspace).rangeKeys(range);
             if (idempotencyKey.isPresent()) {
                 replica.group()
@@ -112,11 +119,11 @@ public class LeaderLookups {
         });
     }
 
-    private static void whenLeading(Replica replica, Executor threads, KvCallback told, Work work) {
-        if (replica.group().leaseValid()) {
+    private static void whenLeading(Replica replica, int scope, Executor threads, KvCallback told, Work work) {
+        if (replica.group().leaseValid(scope)) {
             execute(threads, told, work);
         } else {
-            replica.group().readBarrier(() -> execute(threads, told, work), told::failed);
+            replica.group().readBarrier(scope, () -> execute(threads, told, work), told::failed);
         }
     }
 

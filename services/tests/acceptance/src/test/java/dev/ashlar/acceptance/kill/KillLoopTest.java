@@ -35,10 +35,18 @@ class KillLoopTest {
         KillLoop.run("kill-loop-24", ClusterSize.MANY_SHARDS, ROUNDS / 2, true, LARGER_MACHINES);
     }
 
-    /** One shard, the default, with both APIs on the same keys: every store serves its reads, on several event loops. */
+    /**
+     * One shard, the default, with both APIs on the same keys: every store serves its reads, on several event loops. Two
+     * stores treat every entry as heavy, so the third may show a write before the leader does.
+     */
     @Test
     void losesNothingWithOneShard() {
-        KillLoop.runWithBothApis("kill-loop-1", ROUNDS, BOTH_APIS);
+        KillLoop.runWithBothApis("kill-loop-1", ROUNDS, (name, environment) -> {
+            BOTH_APIS.apply(name, environment);
+            if (name.equals("store-0") || name.equals("store-1")) {
+                environment.put("ASHLAR_ALL_ENTRIES_HEAVY", "true");
+            }
+        });
     }
 
     /** With a fourth store, so that each store can leave. Three rounds contain one change of each kind. */

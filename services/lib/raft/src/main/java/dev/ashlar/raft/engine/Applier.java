@@ -1,0 +1,330 @@
+package dev.ashlar.raft.engine;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.ashlar.raft.Command;
+import dev.ashlar.raft.LogEntry;
+import dev.ashlar.raft.Scope;
+import dev.ashlar.raft.StateMachine;
+import dev.ashlar.raft.log.LogPosition;
+import dev.ashlar.raft.state.StateDiskFullException;
+import dev.ashlar.raft.wire.Entry;
+import dev.ashlar.raft.wire.Operation;
+
+/**
+ * Applies the committed entries of one replica in order, without delaying heartbeats (ADR 017).
+ *
+ * <ol>
+ *   <li>The engine thread applies a light entry at once, unless the turn is already long.
+ *   <li>Any other entry, and every entry after it, waits in the backlog. The backlog loads no payloads in advance, so
+ *       {@link PayloadCache} bounds their memory.
+ *   <li>At the end of the turn a {@link Job} takes the state to the {@link ApplyThread}, applies the first entries of the
+ *       backlog, and writes them. A job also does a write for which the state would make the engine wait.
+ *   <li>When the job has returned, the engine thread reports the outcomes and continues with the backlog.
+ * </ol>
+ *
+ * <p>Engine thread only, except for {@link Job#run}. The engine does not change the state while a job has it.
+ */
+final class Applier {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    /** Age of a turn, or of a job, from which it begins no further entry. */
+    private static final long SLICE_NANOS = 20_000_000;
+
+    /** Size of the commands that share a write. A larger entry is heavy. */
+    private static final int SLICE_BYTES = 512 << 10;
+
+    private static final int JOB_ENTRIES_MAX = 256;
+
+    /** A backlog is full from this length on, once its first entry has waited for {@link #FULL_AFTER_NANOS}. */
+    static final int FULL_ENTRIES = 64;
+
+    private static final long FULL_AFTER_NANOS = 500_000_000;
+
+    /** Duration from which a job counts as hanging. The heaviest entries take a few seconds. */
+    static final long HANGS_AFTER_NANOS = 10_000_000_000L;
+
+    /** The replica of the state. */
+    interface Owner {
+        /** The entry that is being committed. */
+        Entry entry(long index);
+
+        /** Causes a call of {@link #endTurn} in the same turn. */
+        void touch();
+
+        void stateFailed(Exception cause);
+    }
+
+    /** A committed entry that is not applied yet. An entry of the engine itself has no batch. */
+    private record Pending(Entry entry, Optional<Operation.Batch> batch, long sinceNanos) {}
+
+    private record Waiter(long index, Runnable task) {}
+
+    private final StateMachine state;
+    private final Engine engine;
+    private final ApplyThread thread;
+    private final Owner owner;
+    private final WritePace pace;
+    private final Visibility visibility;
+    private final NavigableMap<Long, Pending> backlog = new TreeMap<>();
+    private final Deque<Waiter> waiters = new ArrayDeque<>();
+    private Optional<Job> job = Optional.empty();
+    private Runnable released = () -> {};
+    private long committedIndex;
+    private long unwrittenBytes;
+    private boolean stopped;
+
+    Applier(StateMachine state, Engine engine, ApplyThread thread, Owner owner) {
+        this.state = state;
+        this.engine = engine;
+        this.thread = thread;
+        this.owner = owner;
+        this.pace = new WritePace(state, engine, owner::touch);
+        this.visibility = new Visibility(state.appliedIndex());
+    }
+
+    /** Any thread. */
+    Visibility visibility() {
+        return visibility;
+    }
+
+    /** Takes the next committed entry. Skips an entry that the state contains already. */
+    void committed(long index, Optional<Operation.Batch> batch) throws IOException {
+        committedIndex = index;
+        if (stopped) {
+            batch.ifPresent(dropped -> reportUnknown(dropped.origins()));
+        } else if (index > state.appliedIndex() && (isBehind() || !applyIfLight(index, batch))) {
+            backlog.put(index, new Pending(owner.entry(index), batch, awakeNanos()));
+            if (batch.isEmpty()) {
+                visibility.deferred(index, Scope.NONE);
+            } else if (batch.get().origins().isEmpty()) {
+                // Scopes matter only to the leader that proposed the entry, and others may have to load the payload.
+                visibility.deferred(index, Scope.ALL);
+            } else {
+                batch.get().commands().forEach(command -> visibility.deferred(index, state.scopeOf(command)));
+            }
+        }
+    }
+
+    private boolean applyIfLight(long index, Optional<Operation.Batch> batch) throws IOException {
+        if (batch.isEmpty()) {
+            state.advance(index);
+            pace.advanced();
+            return true;
+        }
+        if (thread.takesAllEntries() || engine.clockNanos() - engine.now() >= SLICE_NANOS) {
+            return false;
+        }
+        LogEntry entry = new LogEntry(index, batch.get().commands(), batch.get().origins());
+        long bytes = unwrittenBytes + bytesOf(entry);
+        if (bytes > SLICE_BYTES || state.isHeavy(entry)) {
+            return false;
+        }
+        unwrittenBytes = bytes;
+        apply(entry);
+        pace.applied(batch.get());
+        return true;
+    }
+
+    private void apply(LogEntry entry) throws IOException {
+        try {
+            state.apply(entry);
+        } catch (StateDiskFullException e) {
+            // The state keeps the effects and writes them at the end of the turn, or as soon as the disk has space.
+            LOG.debug("index {} waits for disk space", entry.index(), e);
+        }
+    }
+
+    private static long bytesOf(LogEntry entry) {
+        long bytes = 0;
+        for (byte[] command : entry.commands()) {
+            bytes += command.length;
+        }
+        return bytes;
+    }
+
+    /** Runs a task at the end of the turn in which all entries committed so far are visible; never after a stop. */
+    void whenVisible(Runnable task) {
+        waiters.add(new Waiter(committedIndex, task));
+        owner.touch();
+    }
+
+    /**
+     * Writes the applied entries when that is due, and starts a job if one is needed.
+     *
+     * @param hasReaders whether readers may wait for the applied entries
+     */
+    void endTurn(boolean hasReaders) throws IOException {
+        if (stopped) {
+            return;
+        }
+        if (job.isEmpty()) {
+            boolean isStalled = !pace.endTurn(hasReaders || !backlog.isEmpty());
+            if (isStalled) {
+                visibility.deferred(state.appliedIndex(), Scope.ALL);
+            } else if (pace.isWritten()) {
+                written();
+            }
+            if (isStalled || !backlog.isEmpty()) {
+                startJob();
+            }
+        }
+        while (!waiters.isEmpty() && waiters.element().index <= visibility.index()) {
+            waiters.remove().task.run();
+        }
+    }
+
+    private void written() {
+        unwrittenBytes = 0;
+        visibility.written(state.appliedIndex());
+    }
+
+    private void startJob() {
+        List<LogEntry> entries = new ArrayList<>();
+        long bytes = 0;
+        try {
+            for (Pending next : backlog.values()) {
+                if (next.batch.isEmpty() || bytes >= SLICE_BYTES || entries.size() == JOB_ENTRIES_MAX) {
+                    break;
+                }
+                // The copy loads the payload, which only the engine thread may do.
+                Operation.Batch batch = next.batch.get();
+                entries.add(new LogEntry(next.entry.getIndex(), List.copyOf(batch.commands()), batch.origins()));
+                bytes += next.entry.payloadBytes();
+            }
+        } catch (RuntimeException unreadable) {
+            owner.stateFailed(unreadable);
+            return;
+        }
+        job = Optional.of(new Job(entries));
+        thread.executor().execute(job.get());
+    }
+
+    /** One stay of the state on the apply thread. */
+    private final class Job implements Runnable {
+        private final List<LogEntry> entries;
+        private final long sinceNanos = awakeNanos();
+
+        Job(List<LogEntry> entries) {
+            this.entries = entries;
+        }
+
+        @Override
+        public void run() {
+            long beganNanos = engine.clockNanos();
+            try {
+                for (LogEntry entry : entries) {
+                    apply(entry);
+                    if (engine.clockNanos() - beganNanos >= SLICE_NANOS) {
+                        break;
+                    }
+                }
+                state.write();
+                engine.post(() -> returned(Optional.empty()));
+            } catch (IOException | RuntimeException e) {
+                engine.post(() -> returned(Optional.of(e)));
+            } catch (Error e) {
+                engine.post(() -> engine.fail("unexpected failure on the apply thread: " + e, e));
+            }
+        }
+    }
+
+    private void returned(Optional<Exception> failure) {
+        job = Optional.empty();
+        backlog.headMap(state.appliedIndex(), true).clear();
+        owner.touch();
+        if (failure.isEmpty()) {
+            resume();
+        } else if (failure.get() instanceof StateDiskFullException) {
+            // The end of the turn repeats the write, and blocks the engine until it succeeds.
+            pace.advanced();
+        } else {
+            owner.stateFailed(failure.get());
+        }
+        if (stopped) {
+            dropBacklog();
+            released.run();
+        }
+    }
+
+    /** Reports the outcomes of a job, and applies the light entries that have waited behind it. */
+    private void resume() {
+        try {
+            written();
+            state.endOfTurn();
+            while (!stopped
+                    && !backlog.isEmpty()
+                    && applyIfLight(backlog.firstKey(), backlog.firstEntry().getValue().batch)) {
+                backlog.pollFirstEntry();
+            }
+        } catch (IOException | RuntimeException e) {
+            owner.stateFailed(e);
+        }
+    }
+
+    /** Whether committed entries wait for the apply thread, or are on it. */
+    boolean isBehind() {
+        return job.isPresent() || !backlog.isEmpty();
+    }
+
+    /** Whether this replica should accept no further entries: backpressure on a leader that applies faster. */
+    boolean isFull() {
+        return backlog.size() >= FULL_ENTRIES
+                && awakeNanos() - backlog.firstEntry().getValue().sinceNanos >= FULL_AFTER_NANOS;
+    }
+
+    /** Whether the apply thread does not return the state, presumably because the disk hangs (S9). */
+    boolean hangs() {
+        return job.isPresent() && awakeNanos() - job.get().sinceNanos >= HANGS_AFTER_NANOS;
+    }
+
+    private long awakeNanos() {
+        return engine.awakeClock().getAsLong();
+    }
+
+    /** Records the new position of a moved entry. MicroRaft's log may have dropped an entry of the backlog. */
+    void entryMoved(long index, LogPosition position) {
+        Pending pending = backlog.get(index);
+        if (pending != null) {
+            pending.entry.stored(position, engine.log()::read);
+        }
+    }
+
+    /** Applies nothing more after the running job. The next start finds the backlog in the log. */
+    void stop() {
+        stopped = true;
+        waiters.clear();
+        if (job.isEmpty()) {
+            dropBacklog();
+        }
+    }
+
+    /** Runs a task as soon as the state may be closed. Must be called after {@link #stop}, at most once. */
+    void whenReleased(Runnable task) {
+        if (job.isEmpty()) {
+            task.run();
+        } else {
+            released = task;
+        }
+    }
+
+    private void dropBacklog() {
+        while (!backlog.isEmpty()) {
+            backlog.pollFirstEntry().getValue().batch.ifPresent(batch -> reportUnknown(batch.origins()));
+        }
+    }
+
+    private static void reportUnknown(List<Command> origins) {
+        origins.forEach(origin -> origin.failed(Command.Failure.UNKNOWN));
+    }
+}

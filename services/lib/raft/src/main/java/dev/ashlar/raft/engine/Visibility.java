@@ -1,0 +1,57 @@
+package dev.ashlar.raft.engine;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import dev.ashlar.raft.Scope;
+
+/**
+ * The index that readers of a replica see, and the index that a linearizable read of each {@link Scope} needs.
+ *
+ * <p>A follower may show a committed entry before the leader does. So the leader records every entry that it does not
+ * write in the turn of its commit, before the messages of that turn leave (S2). Other entries need no record.
+ *
+ * <p>The engine thread writes; any thread may read.
+ */
+final class Visibility {
+    private final Map<Integer, Long> lastDeferredByScope = new ConcurrentHashMap<>();
+    private volatile long lastDeferred;
+    private volatile long index;
+
+    Visibility(long index) {
+        this.index = index;
+    }
+
+    /** The last entry that readers are known to see. */
+    long index() {
+        return index;
+    }
+
+    /** Records that a committed entry changes a scope, and becomes visible in a later turn. */
+    void deferred(long entry, int scope) {
+        lastDeferredByScope.merge(scope, entry, Math::max);
+        lastDeferred = Math.max(lastDeferred, entry);
+    }
+
+    void written(long upTo) {
+        index = upTo;
+        if (!lastDeferredByScope.isEmpty()) {
+            lastDeferredByScope.values().removeIf(entry -> entry <= upTo);
+        }
+    }
+
+    /** The index that must be visible to a read that begins now. */
+    long neededBy(int scope) {
+        return switch (scope) {
+            case Scope.NONE -> 0;
+            case Scope.ALL -> lastDeferred;
+            default ->
+                Math.max(lastDeferredByScope.getOrDefault(scope, 0L), lastDeferredByScope.getOrDefault(Scope.ALL, 0L));
+        };
+    }
+
+    /** Whether a read of a scope need not wait. */
+    boolean isCurrent(int scope) {
+        return lastDeferred <= index || neededBy(scope) <= index;
+    }
+}
