@@ -48,7 +48,7 @@ final class ClusterStateMachine extends RocksStateMachine {
     private final StateCodec codec = new StateCodec();
     private final Journal journal;
     private final List<Event> newEvents = new ArrayList<>();
-    /** The state within a turn, for the engine thread only. */
+    /** The state within a turn, for the applying thread only. */
     private ClusterState current = ClusterState.EMPTY;
 
     private volatile ClusterState visible = ClusterState.EMPTY;

@@ -32,7 +32,7 @@ public interface KeyspaceReader {
     long responseBytes(KeyspaceCommand command) throws IOException;
 
     /**
-     * Sets the callback that the engine thread runs whenever readers can see more of the log. It must return at once. There
+     * Sets the callback that the applying thread runs whenever readers can see more of the log. It must return at once. There
      * is only one.
      */
     void listenToKeyspaces(Runnable written);

@@ -88,7 +88,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         stateInCache = cache.newState();
     }
 
-    /** The rows as the engine thread sees and changes them. */
+    /** The rows as the applying thread sees and changes them. */
     protected final Table.Changing rows() {
         return rows;
     }
@@ -229,7 +229,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         return Keyspaces.list(rowsOf(view));
     }
 
-    /** Rows as the engine thread changes them. */
+    /** Rows as the applying thread changes them. */
     private final class Turn implements Table.Changing, TurnBatch.Source {
         @Override
         public int count() {

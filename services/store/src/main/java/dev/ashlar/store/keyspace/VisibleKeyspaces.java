@@ -15,7 +15,7 @@ import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.WritableKeyspace;
 
-/** What readers can see of the keyspaces without a read. The engine thread writes it; any thread may read. */
+/** What readers can see of the keyspaces without a read. The applying thread writes it; any thread may read. */
 public final class VisibleKeyspaces {
     /**
      * A keyspace after its last change. Each change makes another object.

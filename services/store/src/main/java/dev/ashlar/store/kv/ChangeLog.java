@@ -4,7 +4,7 @@ import dev.ashlar.raft.state.TurnBatch;
 
 /**
  * What a change of a key does beside the key's own rows: it takes the next revision of the shard, adds an event to the history,
- * and moves the row that tells when the key expires. Engine thread only.
+ * and moves the row that tells when the key expires. Applying thread only.
  */
 public final class ChangeLog {
     private final ShardCounters counters;

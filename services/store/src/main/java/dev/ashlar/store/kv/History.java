@@ -27,7 +27,7 @@ import dev.ashlar.raft.state.TurnBatch;
  *       alone (S3). The newest row always stays.
  * </ol>
  *
- * <p>Engine thread only, except {@link #read}.
+ * <p>Applying thread only, except {@link #read}.
  */
 final class History {
     /**
@@ -61,7 +61,7 @@ final class History {
 
     /** RocksDB cannot read from the middle of a row, so readers of large rows take turns. */
     private static final Object LARGE_READ = new Object();
-    /** Limit for one read ahead. Rows are read whole, and the engine thread waits meanwhile. */
+    /** Limit for one read ahead. Rows are read whole, and the applying thread waits meanwhile. */
     private static final int LOOK_AHEAD_BYTES = 1 << 20;
 
     /** Maximum length of four varints. */

@@ -23,10 +23,10 @@ import dev.ashlar.common.error.ErrorCode;
  *       alone, since the answer contains its own number.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 final class IdempotencyWindow {
-    /** Rows as the engine thread sees them, including the changes of this turn. */
+    /** Rows as the applying thread sees them, including the changes of this turn. */
     interface Table {
         Optional<byte[]> read(byte[] key) throws IOException;
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  *   <li>A mutation takes the next revision. A command that changes nothing takes none.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 final class KeyCommands implements TxnRun.Writes {
     private final KeyStore store;

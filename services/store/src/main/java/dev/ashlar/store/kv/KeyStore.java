@@ -6,7 +6,7 @@ import java.util.Optional;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.state.Applied;
 
-/** Writer of the keys of a shard in the rows of one data format, for commands of both APIs. Engine thread only. */
+/** Writer of the keys of a shard in the rows of one data format, for commands of both APIs. Applying thread only. */
 public interface KeyStore {
     /** The keys as the commands so far have left them. */
     KeySource keys();

@@ -17,7 +17,7 @@ import dev.ashlar.etcd.state.WritableKeyspace;
 /**
  * The keys of a keyspace that is not the key table, for one command of the HTTP API. The command writes the same rows as one of
  * etcd's API. Its changes take no revision of the shard and leave no event in the shard's history, so the ETag of a key is its
- * {@code mod_revision}. Engine thread only.
+ * {@code mod_revision}. Applying thread only.
  */
 final class KeyspaceStore implements KeyStore {
     private final Keyspaces keyspaces;

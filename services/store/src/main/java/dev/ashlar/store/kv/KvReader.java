@@ -40,7 +40,7 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     long historyFirst();
 
     /**
-     * Sets the callback that the engine thread runs after every new revision. It must return at once. There is only
+     * Sets the callback that the applying thread runs after every new revision. It must return at once. There is only
      * one.
      */
     void listen(Runnable changed);

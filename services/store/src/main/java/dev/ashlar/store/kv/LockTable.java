@@ -19,7 +19,7 @@ import dev.ashlar.common.error.ErrorCode;
  *       expired or belongs to another owner, the write is refused.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 final class LockTable {
     /** Lock that is held. */

@@ -21,7 +21,7 @@ import dev.ashlar.etcd.state.Table;
 
 /**
  * The keys of a shard in its current data format: the {@link KeyStore} that writes them, and the row of the key table, which
- * records the migration to format 4 and whether a restore has closed the keys. Engine thread only.
+ * records the migration to format 4 and whether a restore has closed the keys. Applying thread only.
  */
 final class ShardKeys {
     private final Table.Changing rows;

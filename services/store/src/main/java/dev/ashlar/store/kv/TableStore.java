@@ -18,7 +18,7 @@ import dev.ashlar.etcd.state.Sequencer;
 
 /**
  * The keys of a shard in data format 4: one MVCC table, which commands of both APIs change. Each change of a key gets two
- * numbers, the revision of its command from the keyspace and a revision of its own from the {@link ChangeLog}. Engine thread
+ * numbers, the revision of its command from the keyspace and a revision of its own from the {@link ChangeLog}. Applying thread
  * only.
  */
 public final class TableStore implements KeyStore, Sequencer {

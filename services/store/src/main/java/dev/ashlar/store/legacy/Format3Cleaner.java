@@ -14,7 +14,7 @@ import dev.ashlar.etcd.state.Versions;
 
 /**
  * Deletion of versions that no read can reach after a compaction: those that were replaced at or before the compacted
- * revision, and deletions before it. A watch from that revision on still gets a deletion at it. One step looks at a bounded number of rows. Engine thread only.
+ * revision, and deletions before it. A watch from that revision on still gets a deletion at it. One step looks at a bounded number of rows. Applying thread only.
  */
 final class Format3Cleaner {
     private static final int ROWS_MAX = 2_000;

@@ -19,7 +19,7 @@ import dev.ashlar.etcd.state.ReadBudget;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.etcd.state.WritableKeyspace;
 
-/** A keyspace as data format 3 changes it. Engine thread only. */
+/** A keyspace as data format 3 changes it. Applying thread only. */
 final class Format3Keyspace extends WritableKeyspace {
     private Map<ByteString, Optional<ByteString>> changed = Map.of();
 

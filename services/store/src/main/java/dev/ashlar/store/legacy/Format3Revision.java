@@ -25,7 +25,7 @@ import dev.ashlar.etcd.state.Versions;
 
 /**
  * Changes of one revision. All changes of a request share it, and are numbered within it; a request that changes nothing
- * takes none. Engine thread only.
+ * takes none. Applying thread only.
  */
 final class Format3Revision implements EtcdTxn.Writes {
     /** Limit for the keys of a lease that end in one revision, since all shards wait meanwhile. */

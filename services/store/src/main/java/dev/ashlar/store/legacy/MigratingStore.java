@@ -31,7 +31,7 @@ import dev.ashlar.store.kv.TableStore;
  *       Otherwise it gets the revision of the step, and etcd's API is refused until the last step.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 final class MigratingStore implements OlderFormats.Migrating {
     private final Table.Changing rows;

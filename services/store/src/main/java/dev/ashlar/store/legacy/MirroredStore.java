@@ -36,7 +36,7 @@ import dev.ashlar.store.kv.StoredKey;
  *   <li>While the two are being joined, the leader names the keys in which they differ. The value of {@code /v1/kv} counts.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 final class MirroredStore implements KeyStore {
     private final Table.Changing rows;

@@ -15,7 +15,7 @@ import dev.ashlar.etcd.proto.KeyVersion;
  * One step looks at a bounded number of rows.
  *
  * <p>A version that the history of {@code /v1/kv} may still refer to only stops counting for the quota. The cleaning after a
- * later compaction deletes it. Engine thread only.
+ * later compaction deletes it. Applying thread only.
  */
 final class Cleaner {
     private static final int ROWS_MAX = 2_000;

@@ -11,7 +11,7 @@ import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
  * What clients have left in a keyspace that they reached before its restore: leases, keys that expire, and the history of
- * both. None of it blocks the restore, as long as one log entry can clear it away. Engine thread only.
+ * both. None of it blocks the restore, as long as one log entry can clear it away. Applying thread only.
  */
 final class EarlyClients {
     private static final int KEYS_MAX = 10_000;

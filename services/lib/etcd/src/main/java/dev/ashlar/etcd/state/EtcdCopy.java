@@ -29,7 +29,7 @@ import dev.ashlar.etcd.proto.SavedLease;
  *   <li>A step names the position that it continues, and does nothing at another one. So it may come twice, or late.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 final class EtcdCopy {
     /** Limits for what one step discards, since all shards wait meanwhile. */

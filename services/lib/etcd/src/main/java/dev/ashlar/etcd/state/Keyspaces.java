@@ -26,7 +26,7 @@ import dev.ashlar.etcd.proto.KeyspaceList;
  *   <li>A deleted keyspace loses its name at once, and its rows step by step: the leader proposes each step.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 public final class Keyspaces {
     public static final String DEFAULT_NAME = "default";

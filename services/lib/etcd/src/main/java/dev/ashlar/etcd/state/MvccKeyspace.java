@@ -27,7 +27,7 @@ import dev.ashlar.etcd.proto.Revocation;
  *   <li>Writes pay for the cleaning after a compaction, so that it keeps up with them however long the leader's queue is.
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 public final class MvccKeyspace extends WritableKeyspace {
     /** Limits for the keys of a lease that one log entry deletes, since all shards wait meanwhile. */

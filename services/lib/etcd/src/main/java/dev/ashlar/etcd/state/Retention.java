@@ -12,7 +12,7 @@ import dev.ashlar.etcd.proto.RetentionMarks;
 /**
  * Automatic compaction of a keyspace that no client may ever compact. Marks of the recent past tell what is old by age, number
  * or size. They are a row of the keyspace, so every replica compacts at the same entry of the log, and a restart changes
- * nothing. Engine thread only.
+ * nothing. Applying thread only.
  */
 public final class Retention {
     /** The history that is kept: the newest changes within all three limits, and up to a quarter more. */

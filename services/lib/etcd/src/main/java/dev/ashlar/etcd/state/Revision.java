@@ -22,7 +22,7 @@ import dev.ashlar.etcd.proto.PutResponse;
  * that changes nothing takes none.
  *
  * <p>While a backup is being restored, the changes of {@code /v1/kv} all have the first revision, which no command takes, and
- * leave no history. Engine thread only.
+ * leave no history. Applying thread only.
  */
 public final class Revision implements EtcdTxn.Writes {
     /** Size up to which the row of a key has a copy of its value, so that a list of small values is one scan (ADR 014). */

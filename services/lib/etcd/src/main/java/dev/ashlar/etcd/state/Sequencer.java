@@ -9,7 +9,7 @@ import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
  * The numbers and the history of {@code /v1/kv}, for the keyspace that holds its keys. Each change of a key that
- * {@code /v1/kv} can name takes the next number, whichever API has made it. Engine thread only.
+ * {@code /v1/kv} can name takes the next number, whichever API has made it. Applying thread only.
  */
 public interface Sequencer {
     /** For a keyspace that only etcd's API reaches. */

@@ -31,7 +31,7 @@ import dev.ashlar.etcd.proto.SavedRow;
  *   <li>The result depends on the rows, the command and the given time alone, so it is the same on every replica (S3).
  * </ol>
  *
- * <p>Engine thread only.
+ * <p>Applying thread only.
  */
 public abstract class WritableKeyspace extends Keyspace {
     /** Constructor of the keyspaces of one data format. */

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 import dev.ashlar.raft.Command;
 
-/** Outcomes of the commands of a turn, held back until the turn is written. Engine thread only. */
+/** Outcomes of the commands of a turn, held back until the turn is written. Applying thread only. */
 final class Outcomes {
     private static final Logger LOG = LoggerFactory.getLogger(Outcomes.class);
 

@@ -99,7 +99,7 @@ public final class RocksResources implements AutoCloseable {
                 .setArenaBlockSize(256 << 10)
                 .setMemtablePrefixBloomSizeRatio(0.02)
                 .setMemtableWholeKeyFiltering(true)
-                // Each database has a single writer, the engine thread, so concurrent inserts are not needed.
+                // Each database has a single writer, the applying thread, so concurrent inserts are not needed.
                 .setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setMaxBackgroundJobs(budget.compactionThreads() + FLUSH_THREADS)
@@ -109,7 +109,7 @@ public final class RocksResources implements AutoCloseable {
                 // A compaction of level 0 also rewrites the level below: prefer half as many compactions of twice the
                 // size.
                 .setLevel0FileNumCompactionTrigger(8)
-                // A stalled write would stall the engine thread, and with it every group: leave a wide margin.
+                // A stalled write would hold the apply thread, which all groups share: leave a wide margin.
                 .setLevel0SlowdownWritesTrigger(40)
                 .setLevel0StopWritesTrigger(80)
                 // Under load, files of level 0 are soon rewritten, and compressing them would cost a third of a flush.

@@ -130,7 +130,7 @@ public abstract class RocksStateMachine implements StateMachine {
         turnValues.put(new ByteKey(key), Optional.empty());
     }
 
-    /** Reads a key on the engine thread, including the changes by {@link #put} and {@link #delete} in this turn. */
+    /** Reads a key on the applying thread, including the changes by {@link #put} and {@link #delete} in this turn. */
     protected final Optional<byte[]> read(byte[] key) throws IOException {
         Optional<byte[]> inTurn = turnValues.get(new ByteKey(key));
         return inTurn != null ? inTurn : readWritten(key);
@@ -187,7 +187,7 @@ public abstract class RocksStateMachine implements StateMachine {
         return database.walk(low, high, cached, walk);
     }
 
-    /** Scans a range on the engine thread. */
+    /** Scans a range on the applying thread. */
     protected final <T> T walkCold(byte[] low, byte[] high, Walk<T> walk) throws IOException {
         return database.walkCold(low, high, walk);
     }
@@ -197,13 +197,13 @@ public abstract class RocksStateMachine implements StateMachine {
         return database.walk(walk);
     }
 
-    /** Scans much data once, without evicting other data from the cache. On the engine thread. */
+    /** Scans much data once, without evicting other data from the cache. On the applying thread. */
     protected final <T> T walkCold(Walk<T> walk) throws IOException {
         return database.walkCold(walk);
     }
 
     /**
-     * Passes a view of the state directly after the present entry to a consumer, on the engine thread. The view is the
+     * Passes a view of the state directly after the present entry to a consumer, on the applying thread. The view is the
      * same on every replica (S3). Not called when the disk is full.
      */
     protected final void viewAfterEntry(Consumer<StateView> who) {
