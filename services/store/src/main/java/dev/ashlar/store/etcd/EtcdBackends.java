@@ -25,8 +25,10 @@ import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.http.KeyspaceDirectory;
+import dev.ashlar.store.http.StoreAdmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replica;
 
@@ -63,8 +65,9 @@ class EtcdBackends implements Backends, KeyspaceDirectory {
             ThisStore store,
             Permissions permissions,
             HostNames hosts,
-            StoreMemory memory) {
-        this.load = Load.ofStore(memory.budget());
+            StoreMemory memory,
+            StoreAdmission admission) {
+        this.load = Load.ofStore(memory.budget(), admission.limits());
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;

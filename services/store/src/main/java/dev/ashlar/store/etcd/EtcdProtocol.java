@@ -30,7 +30,9 @@ import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
+import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Protocol;
+import dev.ashlar.store.forward.Protocol.Effect;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 
@@ -85,6 +87,11 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     }
 
     @Override
+    public int keyspace(Request request) {
+        return request.keyspace();
+    }
+
+    @Override
     public boolean isUrgent(Request request) {
         return request.message() instanceof LeaseKeepAliveRequest;
     }
@@ -109,6 +116,10 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     public Message encode(int shard, List<Request> requests) {
         Request first = requests.getFirst();
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        // Keep-alives must not wait for the memory that the other writes of their keyspace hold.
+        if (!isUrgent(first)) {
+            KeyspaceHeader.set(headers, first.keyspace());
+        }
         if (isShort(first)) {
             ForwardedCalls.Builder batch = ForwardedCalls.newBuilder();
             requests.forEach(request -> batch.addCalls(ForwardedCall.newBuilder()
@@ -119,8 +130,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
                     .setRequest(request.message().toByteString())));
             return post(EtcdRoute.CALLS, headers, batch.build().toByteArray());
         }
-        headers.set(EtcdRoute.KEYSPACE, Integer.toString(first.keyspace()))
-                .set(EtcdRoute.MEMBER, Long.toHexString(first.asker().member()));
+        headers.set(EtcdRoute.MEMBER, Long.toHexString(first.asker().member()));
         if (!first.asker().login().isEmpty()) {
             headers.set(EtcdRoute.LOGIN, first.asker().login());
         }

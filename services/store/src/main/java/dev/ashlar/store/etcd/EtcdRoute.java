@@ -33,6 +33,7 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.forward.Forwarder;
+import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.http.Bodies;
 import dev.ashlar.store.http.RouteSupport;
@@ -67,8 +68,6 @@ class EtcdRoute {
     static final String LOGIN = "Ashlar-Etcd-Login";
     /** Header with the number of the store that the client has asked. */
     static final String MEMBER = "Ashlar-Etcd-Member";
-    /** Header with the number of the keyspace. */
-    static final String KEYSPACE = "Ashlar-Keyspace";
 
     static final String ERROR = "Ashlar-Etcd-Error";
 
@@ -145,8 +144,7 @@ class EtcdRoute {
     }
 
     private static int number(HttpServerRequest request) {
-        String number = request.getHeader(KEYSPACE);
-        return number == null || !number.matches("\\d{1,9}") ? Keyspaces.DEFAULT : Integer.parseInt(number);
+        return KeyspaceHeader.of(request.headers()).orElse(Keyspaces.DEFAULT);
     }
 
     /**

@@ -74,6 +74,7 @@ class LocalExecutor {
      * @param number keyspace that the request is for
      */
     Future<byte[]> answer(Replica replica, int number, Message request, Asker asker) {
+        reads.markActive(number);
         Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
         return (command.isPresent() ? freshness.forWrite(replica, number) : freshness.forRead(replica, number, request))
                 .compose(fresh -> permitted(replica, number, request, asker.login()))
@@ -84,6 +85,7 @@ class LocalExecutor {
 
     /** The encoded answer to a range request with its first keys. */
     Future<byte[]> part(Replica replica, int number, RangeRequest request, Asker asker) {
+        reads.markActive(number);
         return freshness
                 .forRead(replica, number, request)
                 .compose(fresh -> permitted(replica, number, request, asker.login()))

@@ -48,6 +48,11 @@ class LocalReads {
         this.logins = new FairExecutor(vertx, "keyspace-logins-", 1);
     }
 
+    /** Records a request of any kind, so that the long reads of other keyspaces leave room for this one. */
+    void markActive(int number) {
+        longReads.markActive(number);
+    }
+
     /** The encoded response of a read that may take long. */
     Future<byte[]> scan(Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
         return read(longReads, replica, number, asker, read);

@@ -1,9 +1,11 @@
 package dev.ashlar.store.forward;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
@@ -11,7 +13,7 @@ import java.util.function.LongSupplier;
 import io.vertx.core.Vertx;
 
 /**
- * Sender of the calls of one protocol to the leader of one shard, which puts concurrent calls into one message.
+ * Sender of the calls of one protocol and keyspace to the leader of one shard, which puts concurrent calls into one message.
  *
  * <ol>
  *   <li>Small calls leave at the end of the event loop's round. While {@value #IN_FLIGHT_MAX} batches are in flight, they
@@ -19,6 +21,7 @@ import io.vertx.core.Vertx;
  *   <li>A full batch leaves at once, which bounds the queue. A batch for a former leader, or one that has been in flight
  *       for {@value #STALLED_MS} ms, makes nobody wait.
  *   <li>A call that is large or may take long has a message of its own, and neither waits for batches nor delays them.
+ *       Such calls queue beyond their {@linkplain ConnectionShares share of the connections}.
  *   <li>A store that does not lead executes nothing and names the leader. The message is then sent there, once.
  * </ol>
  *
@@ -57,6 +60,10 @@ final class Batcher<Q, R> {
     private final List<InFlight> inFlight = new ArrayList<>();
 
     private List<ShardCall<Q, R>> queue = new ArrayList<>();
+    private final ConnectionShares connections;
+    private final Queue<ShardCall<Q, R>> unbatched = new ArrayDeque<>();
+    private int unbatchedInFlight;
+    private boolean isSendingUnbatched;
     private int queuedRequests;
     private long queuedBytes;
     private boolean isFlushScheduled;
@@ -66,12 +73,14 @@ final class Batcher<Q, R> {
     Batcher(
             Vertx vertx,
             Forwarder forwarder,
+            ConnectionShares connections,
             Protocol<Q, R> protocol,
             int shard,
             LongSupplier nanoClock,
             IntConsumer sent) {
         this.vertx = vertx;
         this.forwarder = forwarder;
+        this.connections = connections;
         this.protocol = protocol;
         this.shard = shard;
         this.nanoClock = nanoClock;
@@ -82,7 +91,8 @@ final class Batcher<Q, R> {
     void add(ShardCall<Q, R> call) {
         long bytes = batchBytes(call);
         if (bytes > SMALL_BYTES_MAX) {
-            send(List.of(call), forwarder.leaderOf(shard), false, true, () -> {});
+            unbatched.add(call);
+            sendUnbatched();
             return;
         }
         queue.add(call);
@@ -96,6 +106,30 @@ final class Batcher<Q, R> {
                 isFlushScheduled = false;
                 flush();
             });
+        }
+    }
+
+    boolean isIdle() {
+        return queue.isEmpty() && inFlight.isEmpty() && unbatchedInFlight == 0;
+    }
+
+    private void sendUnbatched() {
+        // A call that is not sent ends at once. Thousands of them must not recurse.
+        if (isSendingUnbatched) {
+            return;
+        }
+        isSendingUnbatched = true;
+        try {
+            while (!unbatched.isEmpty() && connections.tryTake(unbatchedInFlight)) {
+                unbatchedInFlight++;
+                send(List.of(unbatched.remove()), forwarder.leaderOf(shard), false, true, () -> {
+                    unbatchedInFlight--;
+                    connections.release();
+                    sendUnbatched();
+                });
+            }
+        } finally {
+            isSendingUnbatched = false;
         }
     }
 

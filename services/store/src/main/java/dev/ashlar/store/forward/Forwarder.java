@@ -1,5 +1,6 @@
 package dev.ashlar.store.forward;
 
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,6 +22,7 @@ import io.vertx.core.http.RequestOptions;
 import dev.ashlar.access.Access;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.store.config.StoreMemory;
 
 /**
@@ -42,7 +44,7 @@ public class Forwarder {
     /** On the response to a forwarded request: nothing was executed. The value is the leader's address, or empty. */
     public static final CharSequence NOT_LEADER = HttpHeaders.createOptimized("Ashlar-Not-Leader");
 
-    private static final int CONNECTIONS_PER_STORE_MAX = 512;
+    static final int CONNECTIONS_PER_STORE_MAX = 512;
     private static final int WAITING_PER_STORE_MAX = 4_096;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     // Shorter than the idle timeout of the server, so that no request uses a connection that the server is closing.
@@ -52,17 +54,17 @@ public class Forwarder {
     private final Vertx vertx;
     private final Access access;
     private final Leaders leaders;
-    private final Account memory;
+    private final Budget budget;
     private final ThreadLocal<HttpClient> clients = ThreadLocal.withInitial(this::client);
     private final ThreadLocal<AwaitedAnswers> answers = ThreadLocal.withInitial(this::answers);
 
     @Inject
     Forwarder(Vertx vertx, Access access, Leaders leaders, StoreMemory memory) {
-        this(vertx, access, leaders, memory.budget().peers());
+        this(vertx, access, leaders, memory.budget());
     }
 
-    Forwarder(Vertx vertx, Access access, Leaders leaders, Account memory) {
-        this.memory = memory;
+    Forwarder(Vertx vertx, Access access, Leaders leaders, Budget budget) {
+        this.budget = budget;
         this.vertx = vertx;
         this.access = access;
         this.leaders = leaders;
@@ -113,6 +115,10 @@ public class Forwarder {
             Protocol.Message message,
             BooleanSupplier isAbandoned,
             Consumer<Forwarded> result) {
+        // Only the internal routes have headers that no client can set.
+        OptionalInt keyspace =
+                message.uri().startsWith("/internal/") ? KeyspaceHeader.of(message.headers()) : OptionalInt.empty();
+        Account memory = keyspace.isPresent() ? budget.peers(keyspace.getAsInt()) : budget.peers();
         ReservedBody body =
                 new ReservedBody(memory, message.holdsMemory() ? 0 : Limits.WRITE_TIMEOUT_MS, message.writes());
         exchange(shard, address, message, isAbandoned, body::read, forwarded -> {

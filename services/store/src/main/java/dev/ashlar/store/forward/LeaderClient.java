@@ -27,8 +27,11 @@ public class LeaderClient {
     /** For a request that goes on when its client has gone. */
     public static final BooleanSupplier NEVER_CANCELLED = () -> false;
 
-    /** Reads have batches of their own: they need not wait for the log, and writes need not wait for them. */
-    private record Destination(Protocol<?, ?> protocol, int shard, boolean readsOnly, boolean isUrgent) {}
+    /** Number of batchers of an event loop from which the idle ones are dropped, such as those of deleted keyspaces. */
+    private static final int BATCHERS_KEPT = 1_024;
+
+    /** A batch waits for its slowest call, so keyspaces, reads and keep-alives each have batches of their own. */
+    private record Destination(Protocol<?, ?> protocol, int shard, int keyspace, boolean readsOnly, boolean isUrgent) {}
 
     private final Vertx vertx;
     private final Forwarder forwarder;
@@ -36,6 +39,7 @@ public class LeaderClient {
     private final LongSupplier nanoClock;
     private final DistributionSummary messageSizes;
     private final ThreadLocal<Map<Destination, Batcher<?, ?>>> batchers = ThreadLocal.withInitial(HashMap::new);
+    private final ThreadLocal<ConnectionShares> connections = ThreadLocal.withInitial(ConnectionShares::new);
 
     @Inject
     LeaderClient(Vertx vertx, Forwarder forwarder, RequestDeadlines deadlines, MeterRegistry registry) {
@@ -102,11 +106,24 @@ public class LeaderClient {
     private <Q, R> void forward(ShardCall<Q, R> call) {
         boolean isUrgent = !call.pending().isEmpty()
                 && call.protocol().isUrgent(call.pending().getFirst());
-        Batcher<Q, R> batcher = (Batcher<Q, R>) batchers.get()
-                .computeIfAbsent(
-                        new Destination(call.protocol(), call.shard(), call.readsOnly(), isUrgent),
-                        _ -> new Batcher<>(
-                                vertx, forwarder, call.protocol(), call.shard(), nanoClock, messageSizes::record));
+        int keyspace = call.pending().isEmpty()
+                ? 0
+                : call.protocol().keyspace(call.pending().getFirst());
+        Destination destination = new Destination(call.protocol(), call.shard(), keyspace, call.readsOnly(), isUrgent);
+        Map<Destination, Batcher<?, ?>> ofLoop = batchers.get();
+        if (ofLoop.size() >= BATCHERS_KEPT && !ofLoop.containsKey(destination)) {
+            ofLoop.values().removeIf(Batcher::isIdle);
+        }
+        Batcher<Q, R> batcher = (Batcher<Q, R>) ofLoop.computeIfAbsent(
+                destination,
+                _ -> new Batcher<>(
+                        vertx,
+                        forwarder,
+                        connections.get(),
+                        call.protocol(),
+                        call.shard(),
+                        nanoClock,
+                        messageSizes::record));
         batcher.add(call);
     }
 }

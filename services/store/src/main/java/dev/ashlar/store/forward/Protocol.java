@@ -65,6 +65,9 @@ public interface Protocol<Q, R> {
      */
     OptionalInt batchBytes(Q request);
 
+    /** Number of the keyspace of a request. Requests of different keyspaces share no message and no queue. */
+    int keyspace(Q request);
+
     /** Whether a request must not wait behind others. Such requests have batches of their own, which stay small. */
     default boolean isUrgent(Q request) {
         return false;

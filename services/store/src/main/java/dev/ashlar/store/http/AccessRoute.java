@@ -8,7 +8,6 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.vertx.core.http.HttpHeaders;
@@ -22,16 +21,14 @@ import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.filter.RuleTable;
-import dev.ashlar.access.load.Admission;
-import dev.ashlar.access.load.ConcurrencyLimit;
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
-import dev.ashlar.store.config.StoreMemory;
 
 /** Puts the access filter in front of all routes of the store, and says what they need. */
 @Singleton
@@ -66,20 +63,14 @@ public class AccessRoute {
 
     private final AccessFilter filter;
     private final Origins origins;
-    private final ConcurrencyLimit limit;
-    private final Budget budget;
+    private final StoreAdmission admission;
     private final MeterRegistry metrics;
 
     @Inject
-    AccessRoute(Access access, StoreConfig config, StoreMemory memory, MeterRegistry metrics) {
-        this.budget = memory.budget();
+    AccessRoute(Access access, StoreConfig config, StoreAdmission admission, MeterRegistry metrics) {
+        this.admission = admission;
         this.origins = Origins.of(config.corsOrigins());
         this.filter = access.filter(RULES, origins);
-        this.limit = new ConcurrencyLimit(
-                Limits.CONCURRENCY_MIN,
-                config.concurrencyMax(),
-                config.concurrencyTargetMs() * 1_000_000,
-                budget.defaultAccount());
         this.metrics = metrics;
     }
 
@@ -89,17 +80,7 @@ public class AccessRoute {
         origins.register(router);
         router.route().order(AccessFilter.ORDER).handler(filter::handle);
         UnroutedRequests.register(router);
-        Admission admission = new Admission(limit, budget, AccessRoute::isShort, Headers.FORWARDED.toString());
-        router.route().order(Admission.ORDER).handler(admission::handle);
-        Gauge.builder("ashlar_concurrency_limit", limit, ConcurrencyLimit::limit)
-                .description("Requests for keys that may be in flight at this moment")
-                .register(metrics);
-        Gauge.builder("ashlar_concurrency", limit, ConcurrencyLimit::inFlight)
-                .description("Requests for keys that are in flight")
-                .register(metrics);
-        FunctionCounter.builder("ashlar_overload_refused", admission, Admission::refused)
-                .description("Requests refused since too many were in flight")
-                .register(metrics);
+        admission.register(router, metrics);
         count("unauthenticated", filter, AccessFilter::unauthenticated);
         count("forbidden", filter, AccessFilter::forbidden);
         count("slowed", filter, AccessFilter::slowed);
@@ -113,7 +94,7 @@ public class AccessRoute {
     }
 
     ConcurrencyLimit limit() {
-        return limit;
+        return admission.limits().of(Keyspaces.DEFAULT);
     }
 
     /** See {@link AccessFilter#passesAgain}. */
@@ -138,7 +119,7 @@ public class AccessRoute {
                 .register(metrics);
     }
 
-    private static boolean isShort(HttpServerRequest request) {
+    static boolean isShort(HttpServerRequest request) {
         return isShort(request.path(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
     }
 

@@ -36,7 +36,7 @@ import dev.ashlar.store.replica.Replicas;
  * <ol>
  *   <li>Refuse the request until the cluster is finalized: an older store may lead until then.
  *   <li>Find the keyspace. With one shard, {@code default} is the key table.
- *   <li>Admit the request within the rate and the memory of the keyspace, as etcd's port does.
+ *   <li>Admit the request within the rate, the concurrency limit and the memory of the keyspace, as etcd's port does.
  * </ol>
  *
  * <p>Quotas, restores and etcd's logins are checked where the command is applied or the keys are read. On event loops.
@@ -164,7 +164,7 @@ public class KeyScopes {
         boolean isShort =
                 AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
         try {
-            memory.atEnd(isShort ? load.request(0) : load.stream());
+            memory.atEnd(isShort ? load.httpRequest() : load.stream());
         } catch (EtcdException beyondLimits) {
             throw overloaded(path.keyspace());
         }

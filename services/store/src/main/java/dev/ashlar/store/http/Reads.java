@@ -108,6 +108,11 @@ public class Reads {
         }
 
         @Override
+        public int keyspace(Read read) {
+            return read.exchange().keyspace().tenant();
+        }
+
+        @Override
         public OptionalInt batchBytes(Read read) {
             return OptionalInt.empty();
         }

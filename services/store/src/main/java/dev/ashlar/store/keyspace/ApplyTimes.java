@@ -15,6 +15,7 @@ public final class ApplyTimes {
     /** Apply time from which an entry is logged. */
     static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long NOTICEABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long WARN_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The last minute is a ring of buckets. */
@@ -59,6 +60,12 @@ public final class ApplyTimes {
     public long recentNanos(int keyspace) {
         Usage usage = byNumber.get(keyspace);
         return usage == null ? 0 : usage.recentNanos(nanoTime.getAsLong());
+    }
+
+    /** Whether another keyspace has taken noticeable apply time in the last minute, and more than this one. */
+    public boolean isDelayedByOthers(int keyspace) {
+        long threshold = Math.max(NOTICEABLE_NANOS, recentNanos(keyspace));
+        return byNumber.keySet().stream().anyMatch(other -> other != keyspace && recentNanos(other) > threshold);
     }
 
     /** Slow entries since the replica was opened, also those that were not logged. */

@@ -21,6 +21,7 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
+import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Protocol.Effect;
 import dev.ashlar.store.forward.Result;
 
@@ -99,5 +100,15 @@ class EtcdProtocolTest {
 
     private static EtcdError errorOf(Result<Future<byte[]>> result) {
         return ((EtcdException) served(result).cause()).error();
+    }
+
+    @Test
+    void everyMessageButThatOfKeepAlivesIsChargedToItsKeyspace() {
+        EtcdProtocol.Request keepAlive = request("LEASE_KEEP_ALIVE", LeaseKeepAliveRequest.getDefaultInstance());
+
+        assertThat(KeyspaceHeader.of(protocol.encode(0, List.of(PUT)).headers()))
+                .hasValue(7);
+        assertThat(KeyspaceHeader.of(protocol.encode(0, List.of(keepAlive)).headers()))
+                .isEmpty();
     }
 }

@@ -1,9 +1,11 @@
 package dev.ashlar.store.etcd;
 
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 import io.vertx.core.Future;
@@ -56,5 +58,26 @@ class FairExecutorTest {
 
         assertThat(await(turns.run(GREEDY, () -> 7))).isEqualTo(7);
         assertThatThrownBy(() -> await(failed)).hasRootCauseMessage("broken");
+    }
+
+    @Test
+    void aKeyspaceGetsAllThreadsOnlyWhileNoOtherIsActive() throws Exception {
+        AtomicLong now = new AtomicLong();
+        FairExecutor two = new FairExecutor(vertx, "two", 2, now::get);
+        CountDownLatch bothRun = new CountDownLatch(2);
+        Callable<Boolean> meet = () -> {
+            bothRun.countDown();
+            return bothRun.await(30, TimeUnit.SECONDS);
+        };
+        two.markActive(OTHER);
+        two.markActive(GREEDY);
+        Future<Boolean> first = two.run(GREEDY, meet);
+        two.run(GREEDY, meet);
+
+        assertThat(await(two.run(OTHER, bothRun::getCount))).isPositive();
+
+        now.addAndGet(FairExecutor.ACTIVE_NANOS);
+        two.run(GREEDY, () -> true);
+        assertThat(await(first)).isTrue();
     }
 }

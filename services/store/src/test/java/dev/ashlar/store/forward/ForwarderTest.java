@@ -233,8 +233,7 @@ class ForwarderTest {
                 return silent.test(sentTo) ? "another voter" : "the reported leader";
             }
         };
-        return new Forwarder(
-                from, Access.of("auto", Optional.empty(), Optional.empty(), "127.0.0.1"), leaders, budget.peers());
+        return new Forwarder(from, Access.of("auto", Optional.empty(), Optional.empty(), "127.0.0.1"), leaders, budget);
     }
 
     private CompletableFuture<Forwarded> send(Context loop, Forwarder forwarder, int port) {

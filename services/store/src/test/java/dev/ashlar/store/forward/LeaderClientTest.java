@@ -99,6 +99,44 @@ class LeaderClientTest {
     }
 
     @Test
+    void aKeyspaceNeitherWaitsBehindAnotherNorSharesItsMessage() {
+        fillWindow();
+        store.send("put");
+
+        store.send("put@2");
+
+        assertThat(sent.getLast().requests()).containsExactly("put@2");
+    }
+
+    @Test
+    void floodingKeyspacesLeaveConnectionsForOthersAndLoseNoRequest() {
+        List<Future<Result<String>>> flood = IntStream.range(0, 3_000)
+                .mapToObj(i -> store.send("big@" + i / 1_000))
+                .toList();
+        store.send("big@7");
+
+        assertThat(sent).hasSizeLessThan(ConnectionShares.SHARED);
+        assertThat(sent.getLast().requests()).containsExactly("big@7");
+
+        while (!sent.isEmpty()) {
+            sent.removeFirst().succeed();
+        }
+        assertThat(flood).allMatch(result -> result.result() instanceof Result.Served<String>);
+    }
+
+    @Test
+    void aWriteThatExpiresWhileItWaitsForAConnectionIsNeverSent() {
+        List<Future<Result<String>>> flood =
+                IntStream.range(0, 20_000).mapToObj(_ -> store.send("big")).toList();
+
+        store.pass(Limits.WRITE_TIMEOUT_MS);
+        sent.getFirst().lose();
+
+        assertThat(sent).hasSize(ConnectionShares.SHARED / 2);
+        assertThat(kindOf(flood.getLast().result())).isEqualTo(Kind.EXPIRED);
+    }
+
+    @Test
     void aFullBatchLeavesAtOnce() {
         fillWindow();
 

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
+import com.google.protobuf.Message;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -23,13 +24,14 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 
 import dev.ashlar.common.Limits;
-import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.forward.Protocol.Effect;
 
 /**
  * A {@link LeaderClient} in virtual time, whose messages the test answers. A request is a name, and its beginning tells
  * its kind: {@code get}, {@code list} (a read that may take long), {@code once} (a write with an idempotency key),
- * {@code big}, {@code keep-alive}, or any other write.
+ * {@code big}, {@code keep-alive}, or any other write. An ending such as {@code @2} tells its keyspace.
  */
 final class SimulatedStore implements Protocol<String, String> {
     static final String OK = "ok";
@@ -80,7 +82,7 @@ final class SimulatedStore implements Protocol<String, String> {
                     case "setTimer" -> schedule((Long) arguments[0], (Handler<?>) arguments[1]);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
-        Forwarder network = new Forwarder(vertx, null, null, (Account) null) {
+        Forwarder network = new Forwarder(vertx, null, null, (Budget) null) {
             @Override
             public String leaderOf(int shard) {
                 return leader;
@@ -165,6 +167,11 @@ final class SimulatedStore implements Protocol<String, String> {
             return OptionalInt.empty();
         }
         return OptionalInt.of(request.startsWith("big") ? Batcher.SMALL_BYTES_MAX + 1 : request.length());
+    }
+
+    @Override
+    public int keyspace(String request) {
+        return request.contains("@") ? Integer.parseInt(request.substring(request.indexOf('@') + 1)) : 0;
     }
 
     @Override

@@ -46,4 +46,16 @@ class ApplyTimesTest {
                         line -> assertThat(line).contains("keyspace=team-2 kind=delete_range took 200 ms"),
                         line -> assertThat(line).contains("keyspace=team-1 kind=cleaning"));
     }
+
+    @Test
+    void onlyABusierKeyspaceCountsAsTheCauseOfADelay() {
+        times.record(1, "put", 1_000);
+        assertThat(times.isDelayedByOthers(2)).isFalse();
+
+        times.record(1, "txn", TimeUnit.SECONDS.toNanos(5));
+        times.record(2, "put", TimeUnit.SECONDS.toNanos(2));
+
+        assertThat(times.isDelayedByOthers(2)).isTrue();
+        assertThat(times.isDelayedByOthers(1)).isFalse();
+    }
 }

@@ -60,4 +60,9 @@ public final class Account {
         Pool.Share share = shares.get(resource);
         return share.pool.reserved(share);
     }
+
+    /** Most that this account may hold, however much room the pool has. */
+    public long max(Resource resource) {
+        return shares.get(resource).max;
+    }
 }

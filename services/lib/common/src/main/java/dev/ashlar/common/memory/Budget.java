@@ -36,6 +36,7 @@ public final class Budget {
 
     private final Map<Resource, Pool> pools = new EnumMap<>(Resource.class);
     private final Map<Integer, Account> keyspaces = new ConcurrentHashMap<>();
+    private final Map<Integer, Account> forwarded = new ConcurrentHashMap<>();
     private final Account defaultAccount;
     private final Account peers;
     private final Account anonymous;
@@ -89,9 +90,17 @@ public final class Budget {
         return defaultAccount;
     }
 
-    /** The account of batches that other stores forward, as long as their keyspaces are not known. */
+    /** The account of messages between stores that name no keyspace, such as those with keep-alives. */
     public Account peers() {
         return peers;
+    }
+
+    /**
+     * The account of a keyspace's messages between stores. These wait for memory, so in the keyspace's own account they would
+     * shut out the local clients, which do not wait. The keyspace must exist.
+     */
+    public Account peers(int keyspace) {
+        return forwarded.computeIfAbsent(keyspace, first -> newAccount(Long.MAX_VALUE));
     }
 
     /** The account of all clients that have not shown a right to use their keyspace. */

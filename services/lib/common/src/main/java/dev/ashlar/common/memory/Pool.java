@@ -55,7 +55,7 @@ final class Pool {
     /** What one account holds of a pool. Guarded by the pool. */
     static final class Share {
         final Pool pool;
-        private final long max;
+        final long max;
         private long held;
 
         private Share(Pool pool, long max) {

@@ -1,7 +1,9 @@
 package dev.ashlar.etcd.load;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -9,6 +11,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.admission.ConcurrencyLimit;
+import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -18,8 +22,8 @@ import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.Keyspaces;
 
 /**
- * Admission of the clients of one keyspace to this store: their rate limit, and their {@link Account} in the budget of the
- * process. A refusal is an {@link dev.ashlar.etcd.state.EtcdException} with "too many requests". Thread-safe.
+ * Admission of the clients of one keyspace to this store: their rate limit, their {@link ConcurrencyLimit}, and their
+ * {@link Account} in the budget. A refusal is an {@link dev.ashlar.etcd.state.EtcdException} with "too many requests". Thread-safe.
  */
 public final class Load {
     /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */
@@ -34,6 +38,8 @@ public final class Load {
 
     private final Budget budget;
     private final Account account;
+    private final ConcurrencyLimits limits;
+    private final ConcurrencyLimit concurrency;
     private final Load strangers;
     private final Reservation watches;
     private final Rate rate = new Rate(System.nanoTime());
@@ -42,7 +48,10 @@ public final class Load {
     private final LongAdder refused = new LongAdder();
 
     /** @param strangers null for the load of the strangers itself */
-    private Load(Budget budget, Account account, Load strangers) {
+    private Load(
+            Budget budget, Account account, ConcurrencyLimits limits, ConcurrencyLimit concurrency, Load strangers) {
+        this.limits = limits;
+        this.concurrency = concurrency;
         this.budget = budget;
         this.account = account;
         this.strangers = strangers == null ? this : strangers;
@@ -50,13 +59,18 @@ public final class Load {
     }
 
     /** The load from which those of the keyspaces are made. It admits clients whose keyspace is not known. */
+    public static Load ofStore(Budget budget, ConcurrencyLimits limits) {
+        return new Load(budget, budget.anonymous(), limits, limits.anonymous(), null);
+    }
+
+    /** The same with concurrency limits that do not adapt. */
     public static Load ofStore(Budget budget) {
-        return new Load(budget, budget.anonymous(), null);
+        return ofStore(budget, ConcurrencyLimits.fixed(budget));
     }
 
     /** The load of a keyspace. Loads of the same keyspace share their account, but not their rate limit. */
     public Load ofKeyspace(int number) {
-        return new Load(budget, budget.account(number), strangers);
+        return new Load(budget, budget.account(number), limits, limits.of(number), strangers);
     }
 
     /** The load of all clients that may not use their keyspace. Together they have the limits of one keyspace. */
@@ -117,6 +131,55 @@ public final class Load {
         // Short responses are not reserved in advance, so no request begins while unsent ones fill the account.
         check(account.hasRoom(Resource.RESPONSE_BYTES));
         return begin(Resource.REQUESTS, Resource.REQUEST_BYTES, REQUEST_COPIES * size);
+    }
+
+    /** Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns what ends it. */
+    public Runnable httpRequest() {
+        long sinceNanos = System.nanoTime();
+        check(rate.take(sinceNanos) && concurrency.tryBegin(false));
+        begun.increment();
+        return () -> {
+            long nowNanos = System.nanoTime();
+            concurrency.ended(nowNanos - sinceNanos, nowNanos);
+        };
+    }
+
+    /**
+     * Runs a {@link #request} that has begun as soon as the concurrency limit has room. Refuses it only if it has queued for so
+     * long that it would have timed out anyway. Must be called on an event loop, and runs the work on the same one.
+     */
+    public <T> Future<T> withinLimit(Supplier<Future<T>> work) {
+        if (concurrency.tryEnter()) {
+            return runEntered(work);
+        }
+        Context context = Vertx.currentContext();
+        long queuedNanos = System.nanoTime();
+        Promise<Void> admitted = Promise.promise();
+        concurrency.enqueue(() -> context.runOnContext(admitted::complete));
+        return admitted.future()
+                .compose(_ -> runEntered(() -> {
+                    check(System.nanoTime() - queuedNanos < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS));
+                    return work.get();
+                }));
+    }
+
+    private <T> Future<T> runEntered(Supplier<Future<T>> work) {
+        long sinceNanos = System.nanoTime();
+        Future<T> result;
+        try {
+            result = work.get();
+        } catch (RuntimeException failed) {
+            result = Future.failedFuture(failed);
+        }
+        return result.onComplete(_ -> {
+            long nowNanos = System.nanoTime();
+            concurrency.left(nowNanos - sinceNanos, nowNanos);
+        });
+    }
+
+    /** The concurrency limit at the moment. */
+    public int concurrencyLimit() {
+        return concurrency.limit();
     }
 
     /** Begins a request that waits for other clients, such as Lock, by the size of its message. Returns what ends it. */

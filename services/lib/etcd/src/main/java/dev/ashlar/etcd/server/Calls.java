@@ -19,8 +19,12 @@ import dev.ashlar.etcd.proto.AuthStatusRequest;
 import dev.ashlar.etcd.proto.AuthStatusResponse;
 import dev.ashlar.etcd.proto.AuthUserAddRequest;
 import dev.ashlar.etcd.proto.AuthUserChangePasswordRequest;
+import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.MemberListRequest;
+import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.state.EtcdException;
 
@@ -63,10 +67,22 @@ final class Calls {
         try {
             Checks.check(request);
             Runnable end = begin(method, request);
-            return run(method, request, caller).onComplete(done -> end.run());
+            Future<byte[]> response = isLimited(request)
+                    ? backend.load().withinLimit(() -> run(method, request, caller))
+                    : run(method, request, caller);
+            return response.onComplete(done -> end.run());
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }
+    }
+
+    /** Whether the concurrency limit applies. As on the HTTP port, lists are exempt: they are slow by nature. */
+    private static boolean isLimited(Message request) {
+        return switch (request) {
+            case PutRequest _, DeleteRangeRequest _, TxnRequest _ -> true;
+            case RangeRequest range -> range.getRangeEnd().isEmpty() && !range.getSerializable();
+            default -> false;
+        };
     }
 
     private Runnable begin(Method method, Message request) {

@@ -2,11 +2,18 @@ package dev.ashlar.etcd.load;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.admission.ConcurrencyLimit;
+import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -130,5 +137,38 @@ class LoadTest {
         assertThat(Load.requestsPerS(
                         KeyspaceEntry.newBuilder().setRequestsPerS(7).build()))
                 .isEqualTo(7);
+    }
+
+    @Test
+    void aSlowKeyspaceQueuesItsOwnRequestsButNoKeepAliveAndNoOtherKeyspace() throws Exception {
+        Budget budget = new Budget(Budget.Sizes.ofHeap(368 << 20));
+        ConcurrencyLimits limits = new ConcurrencyLimits(budget, 1, _ -> false);
+        for (long second = 0; second < 2_000; second++) {
+            assertThat(limits.of(1).tryEnter()).isTrue();
+            limits.of(1).left(2, TimeUnit.SECONDS.toNanos(second));
+        }
+        Load slow = Load.ofStore(budget, limits).ofKeyspace(1);
+        Load quiet = slow.ofKeyspace(2);
+        Promise<Void> responses = Promise.promise();
+        Vertx vertx = Vertx.vertx();
+        try {
+            List<Future<Void>> calls = await(vertx.executeBlocking(() -> IntStream.range(0, 900)
+                    .mapToObj(_ -> slow.withinLimit(responses::future))
+                    .toList()));
+
+            assertThat(limits.of(1).inFlight()).isEqualTo(ConcurrencyLimit.UNQUEUED_MIN);
+            assertThat(fill(slow::httpRequest)).hasSize(Limits.CONCURRENCY_MIN / 2);
+            assertThat(slow.keepAlive()).isNotNull();
+            assertThat(fill(quiet::httpRequest)).hasSize(1_000);
+
+            responses.complete();
+            await(Future.all(calls));
+        } finally {
+            await(vertx.close());
+        }
+    }
+
+    private static <T> T await(Future<T> future) throws Exception {
+        return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 }

@@ -1,7 +1,9 @@
 package dev.ashlar.access.load;
 
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 import io.vertx.core.http.HttpServerRequest;
@@ -10,8 +12,11 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
+import dev.ashlar.common.admission.ConcurrencyLimit;
+import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
 
@@ -28,7 +33,8 @@ public final class Admission {
 
     private static final long RETRY_AFTER_MS = 1_000;
 
-    private final ConcurrencyLimit limit;
+    private final ConcurrencyLimits limits;
+    private final Function<HttpServerRequest, OptionalInt> forwardedKeyspace;
     private final Budget budget;
     private final Predicate<HttpServerRequest> counts;
     private final String peerHeader;
@@ -39,9 +45,16 @@ public final class Admission {
      *
      * @param counts which requests are short and take a place; the others have bounds of their own
      * @param peerHeader marks a request of another process; from others it means nothing
+     * @param forwardedKeyspace the existing keyspace that a message of another process is for
      */
-    public Admission(ConcurrencyLimit limit, Budget budget, Predicate<HttpServerRequest> counts, String peerHeader) {
-        this.limit = limit;
+    public Admission(
+            ConcurrencyLimits limits,
+            Budget budget,
+            Predicate<HttpServerRequest> counts,
+            String peerHeader,
+            Function<HttpServerRequest, OptionalInt> forwardedKeyspace) {
+        this.limits = limits;
+        this.forwardedKeyspace = forwardedKeyspace;
         this.budget = budget;
         this.counts = counts;
         this.peerHeader = peerHeader;
@@ -63,7 +76,10 @@ public final class Admission {
         String path = Objects.requireNonNullElse(request.path(), "");
         // The access filter lets only peers use the internal routes.
         boolean ofPeer = path.startsWith("/internal/");
-        memory.begin(request.response(), ofPeer ? budget.peers() : budget.defaultAccount(), ofPeer);
+        OptionalInt keyspace = ofPeer ? forwardedKeyspace.apply(request) : OptionalInt.empty();
+        Account peers = keyspace.isPresent() ? budget.peers(keyspace.getAsInt()) : budget.peers();
+        ConcurrencyLimit limit = limits.of(keyspace.orElse(0));
+        memory.begin(request.response(), ofPeer ? peers : budget.defaultAccount(), ofPeer);
         if (!counts.test(request)) {
             boolean mayBeLarge = KeyspacePath.plain(path).equals("/v1/history") || path.equals("/v1/locks");
             if (mayBeLarge && !memory.account().hasRoom(Resource.RESPONSE_BYTES)) {

@@ -1,5 +1,5 @@
 /**
  * How much a process takes on: requests at once ({@link dev.ashlar.access.load.Admission}, by the pure
- * {@link dev.ashlar.access.load.ConcurrencyLimit}), and connections ({@link dev.ashlar.access.load.ConnectionGuard}).
+ * {@link dev.ashlar.common.admission.ConcurrencyLimit}), and connections ({@link dev.ashlar.access.load.ConnectionGuard}).
  */
 package dev.ashlar.access.load;

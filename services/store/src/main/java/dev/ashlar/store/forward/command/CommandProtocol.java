@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -20,7 +21,9 @@ import dev.ashlar.raft.Command;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
+import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Protocol;
+import dev.ashlar.store.forward.Protocol.Effect;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvResult;
@@ -96,11 +99,17 @@ public class CommandProtocol implements Protocol<CommandCall, KvResult> {
     }
 
     @Override
+    public int keyspace(CommandCall call) {
+        return call.keyspace().tenant();
+    }
+
+    @Override
     public Message encode(int shard, List<CommandCall> calls) {
         return new Message(
                 HttpMethod.POST,
                 "/internal/v1/shards/" + shard + "/commands",
-                MultiMap.caseInsensitiveMultiMap(),
+                KeyspaceHeader.set(
+                        MultiMap.caseInsensitiveMultiMap(), calls.isEmpty() ? 0 : keyspace(calls.getFirst())),
                 Buffer.buffer(CommandWire.calls(calls)));
     }
 

@@ -1,25 +1,34 @@
-package dev.ashlar.access.load;
+package dev.ashlar.common.admission;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
 
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
 /**
- * How many requests may be under way at once, found by watching how long they take.
+ * Adaptive limit on the requests of one keyspace that are in flight, on both ports.
  *
  * <ol>
  *   <li>Requests are looked at in windows. When those of a window took longer than the target on average, the limit
- *       goes down by a tenth.
+ *       goes down by a tenth, unless another keyspace has caused the delay.
  *   <li>When they did not, and the limit was reached, it goes up by a twentieth, at least by one.
  *   <li>It never leaves its bounds. Requests of other processes may go to twice the limit: they have been let in once
  *       already, and a refusal there would have cost work at two places.
  *   <li>Each request also counts in an account of the budget, which it shares with etcd's port. No request begins while
  *       unsent responses fill that account.
+ *   <li>Beyond the limit, HTTP requests are refused ({@link #tryBegin}). etcd's clients do not retry a refusal, so their
+ *       requests queue ({@link #enqueue}). Each port may always use half of the limit, so that neither starves the other.
  * </ol>
  *
  * <p>Time is an argument. Thread-safe.
  */
 public final class ConcurrencyLimit {
+    /** Requests of etcd's port that never queue. A slow disk needs large batches, and a lower limit would only add latency. */
+    public static final int UNQUEUED_MIN = 256;
+
     private static final int WINDOW_REQUESTS_MIN = 50;
     private static final long WINDOW_NANOS = 250_000_000;
     private static final double DOWN = 0.9;
@@ -30,6 +39,12 @@ public final class ConcurrencyLimit {
     private final long targetNanos;
     private final Account account;
     private final Reservation requests;
+    private final BooleanSupplier isDelayedByOthers;
+    private final Queue<Runnable> queue = new ArrayDeque<>();
+
+    /** The part of {@link #inFlight} that is of etcd's port. */
+    private int entered;
+
     private int limit;
     private int inFlight;
     private int peak;
@@ -44,7 +59,8 @@ public final class ConcurrencyLimit {
      * @param min at least 1
      * @param targetNanos how long requests may take on average
      */
-    public ConcurrencyLimit(int min, int max, long targetNanos, Account account) {
+    public ConcurrencyLimit(int min, int max, long targetNanos, Account account, BooleanSupplier isDelayedByOthers) {
+        this.isDelayedByOthers = isDelayedByOthers;
         this.account = account;
         this.requests = account.empty(Resource.REQUESTS);
         this.min = Math.min(min, max);
@@ -55,12 +71,13 @@ public final class ConcurrencyLimit {
 
     /** Whether one more may begin; then {@link #ended} is to be called exactly once. */
     public synchronized boolean tryBegin(boolean ofPeer) {
-        if (inFlight >= (ofPeer ? 2 * limit : limit)) {
+        int allowed = ofPeer ? 2 * limit : limit;
+        if (inFlight >= allowed && inFlight - entered >= allowed / 2) {
             peak = inFlight;
             return false;
         }
         if (ofPeer) {
-            requests.resize(inFlight + 1);
+            requests.resize(inFlight - entered + 1);
         } else if (!account.hasRoom(Resource.RESPONSE_BYTES) || !requests.tryGrow(1)) {
             return false;
         }
@@ -71,8 +88,44 @@ public final class ConcurrencyLimit {
 
     /** One has ended. */
     public synchronized void ended(long tookNanos, long nowNanos) {
-        inFlight--;
         requests.release(1);
+        finish(tookNanos, nowNanos);
+    }
+
+    /**
+     * Admits a request of etcd's port if it need not queue; then {@link #left} is to be called exactly once. The caller has
+     * counted the request in the account, which bounds the queue.
+     */
+    public synchronized boolean tryEnter() {
+        if (inFlight >= limit && entered >= Math.max(UNQUEUED_MIN, limit / 2)) {
+            return false;
+        }
+        entered++;
+        inFlight++;
+        peak = Math.max(peak, inFlight);
+        return true;
+    }
+
+    /** @param admitted runs once the request has entered, on any thread and under this lock, so it must only schedule work */
+    public synchronized void enqueue(Runnable admitted) {
+        queue.add(admitted);
+        admitQueued();
+    }
+
+    /** A request of etcd's port has ended. Its time in the queue does not count. */
+    public synchronized void left(long tookNanos, long nowNanos) {
+        entered--;
+        finish(tookNanos, nowNanos);
+    }
+
+    private void admitQueued() {
+        while (!queue.isEmpty() && tryEnter()) {
+            queue.remove().run();
+        }
+    }
+
+    private void finish(long tookNanos, long nowNanos) {
+        inFlight--;
         if (!windowOpen) {
             windowOpen = true;
             windowStartNanos = nowNanos;
@@ -82,10 +135,11 @@ public final class ConcurrencyLimit {
         if (windowRequests >= WINDOW_REQUESTS_MIN && nowNanos - windowStartNanos >= WINDOW_NANOS) {
             adapt();
         }
+        admitQueued();
     }
 
     private void adapt() {
-        if (windowSumNanos / windowRequests > targetNanos) {
+        if (windowSumNanos / windowRequests > targetNanos && !isDelayedByOthers.getAsBoolean()) {
             limit = Math.max(min, (int) (limit * DOWN));
         } else if (peak >= limit) {
             limit = Math.min(max, limit + Math.max(1, (int) (limit * UP)));
@@ -96,12 +150,12 @@ public final class ConcurrencyLimit {
         peak = inFlight;
     }
 
-    /** Requests that may be under way at this moment. */
+    /** Requests that may be in flight at this moment. */
     public synchronized int limit() {
         return limit;
     }
 
-    /** Requests that are under way. */
+    /** Requests that are in flight. */
     public synchronized int inFlight() {
         return inFlight;
     }

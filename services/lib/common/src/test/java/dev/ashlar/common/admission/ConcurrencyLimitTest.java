@@ -1,4 +1,8 @@
-package dev.ashlar.access.load;
+package dev.ashlar.common.admission;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +17,8 @@ class ConcurrencyLimitTest {
     private static final long MS = 1_000_000;
 
     private final Account account = new Budget(new Budget.Sizes(1 << 20, 1 << 20, 1 << 20, 100)).defaultAccount();
-    private final ConcurrencyLimit limit = new ConcurrencyLimit(4, 100, 50 * MS, account);
+    private boolean isDelayedByOthers;
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(4, 100, 50 * MS, account, () -> isDelayedByOthers);
     private long now;
 
     @Test
@@ -87,5 +92,31 @@ class ConcurrencyLimitTest {
         assertThat(limit.tryBegin(false)).isFalse();
         unsent.close();
         assertThat(limit.tryBegin(false)).isTrue();
+    }
+
+    @Test
+    void staysWhileAnotherKeyspaceCausesTheDelay() {
+        isDelayedByOthers = true;
+
+        serve(40, 200 * MS);
+
+        assertThat(limit.limit()).isEqualTo(100);
+    }
+
+    @Test
+    void etcdRequestsQueueInOrderAndDoNotStarveHttp() {
+        List<String> admitted = new ArrayList<>();
+        for (int i = 0; i < ConcurrencyLimit.UNQUEUED_MIN; i++) {
+            assertThat(limit.tryEnter()).isTrue();
+        }
+        limit.enqueue(() -> admitted.add("first"));
+        limit.enqueue(() -> admitted.add("second"));
+        assertThat(admitted).isEmpty();
+
+        limit.left(MS, MS);
+
+        assertThat(admitted).containsExactly("first");
+        assertThat(limit.tryEnter()).isFalse();
+        assertThat(IntStream.range(0, 100).filter(_ -> limit.tryBegin(false))).hasSize(50);
     }
 }

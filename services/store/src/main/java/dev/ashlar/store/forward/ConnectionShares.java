@@ -1,0 +1,24 @@
+package dev.ashlar.store.forward;
+
+/**
+ * Division of the connections to leaders between the senders of unbatched calls. A sender may hold as many connections as it
+ * leaves free, so it gets half of them at most, and always one. The last eighth is for batches. Belongs to one event loop.
+ */
+final class ConnectionShares {
+    static final int SHARED = Forwarder.CONNECTIONS_PER_STORE_MAX * 7 / 8;
+
+    private int used;
+
+    /** Takes a connection for a sender that holds {@code held} already, if its share permits. */
+    boolean tryTake(int held) {
+        if (held > 0 && held >= SHARED - used) {
+            return false;
+        }
+        used++;
+        return true;
+    }
+
+    void release() {
+        used--;
+    }
+}
