@@ -42,7 +42,7 @@ scale: ## REPLICAS=5: change the number of stores
 	@bin/rollout scale "$(REPLICAS)"
 switch: ## TO=stopped: change the environment (rolling, partitioned, stopped, recovery)
 	@bin/rollout switch "$(TO)"
-keyspace: ## NAME=team-a: one more etcd keyspace in this cluster (QUOTA=2GiB, RATE=500)
-	@bin/keyspace "$(NAME)" "$(QUOTA)" "$(RATE)"
+keyspace: ## NAME=team-a: one more etcd keyspace in this cluster (QUOTA=128MiB, RATE=500, RETENTION=1h)
+	@bin/keyspace "$(NAME)" "$(QUOTA)" "$(RATE)" "$(RETENTION)"
 cluster: ## NAME=staging: one more cluster from this repository, in clusters/NAME
 	@bin/cluster "$(NAME)"

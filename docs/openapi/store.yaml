@@ -2823,6 +2823,20 @@ components:
         full:
           type: boolean
           description: Whether 95 % of the quota are used
+        state:
+          type: string
+          description: Either ready or migrating or restoring
+        retention:
+          type: string
+          description: History that automatic compaction keeps; 0 for all
+        apply_ms:
+          type: integer
+          format: int64
+          description: Apply time on the leader in the last minute
+        apply_percent:
+          type: integer
+          format: int64
+          description: Share of the apply time of all keyspaces in the last minute
     KeyspaceLimits:
       required:
       - name

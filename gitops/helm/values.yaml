@@ -62,8 +62,11 @@ coordinator:
 etcd:
   # etcd's API on port 2379 of the stores.
   enabled: false
-  # Keyspaces by name, each with a Service: `team-a: {quota: 2GiB, rate: 500}`. Removing one here deletes no data.
+  # Keyspaces by name, each with a Service: `team-a: {quota: 128MiB, rate: 500, retention: 1h}`.
+  # Removing one here deletes no data.
   keyspaces: {}
+  # History that automatic compaction leaves to keyspaces without a retention: 1h, 10000rev, or 0 to keep all.
+  retention: 0
   # Clients may log in by a certificate of the CA in the Secret ashlar-etcd-clients. Needs tls.enabled.
   clientCertificates: false
 

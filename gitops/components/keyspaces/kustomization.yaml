@@ -9,6 +9,9 @@ generatorOptions: {disableNameSuffixHash: true}
 configMapGenerator:
   - name: keyspaces
     envs: [quotas]
+  # Apart from the quotas, where release 0.2.0 would refuse it.
+  - name: keyspace-retention
+    envs: [retention]
 patches:
   - target: {kind: StatefulSet, name: store}
     patch: |
@@ -20,6 +23,12 @@ patches:
           spec:
             containers:
               - name: store
-                env: [{name: ASHLAR_KEYSPACES_DIR, value: /etc/ashlar/keyspaces}]
-                volumeMounts: [{name: keyspaces, mountPath: /etc/ashlar/keyspaces, readOnly: true}]
-            volumes: [{name: keyspaces, configMap: {name: keyspaces}}]
+                env:
+                  - {name: ASHLAR_KEYSPACES_DIR, value: /etc/ashlar/keyspaces}
+                  - {name: ASHLAR_RETENTION_DIR, value: /etc/ashlar/retention}
+                volumeMounts:
+                  - {name: keyspaces, mountPath: /etc/ashlar/keyspaces, readOnly: true}
+                  - {name: retention, mountPath: /etc/ashlar/retention, readOnly: true}
+            volumes:
+              - {name: keyspaces, configMap: {name: keyspaces}}
+              - {name: retention, configMap: {name: keyspace-retention}}

@@ -23,4 +23,23 @@ WARNING: {{ $name }}.replicas=0 means the default, 3. To stop the cluster, set s
 
 WARNING: an even number of coordinators survives no more failures than one fewer. Prefer 1, 3 or 5.
 {{- end }}
+{{- $claim := .Values.store.storage | default "1Gi" }}
+{{- range $name, $limits := (.Values.etcd).keyspaces }}
+{{- $quota := include "ashlar.bytes" (($limits).quota | default 0) | float64 }}
+{{- if and $quota (gt (addf $quota $quota (include "ashlar.bytes" "512Mi")) (include "ashlar.bytes" $claim | float64)) }}
+
+WARNING: a store's claim of {{ $claim }} fills up before the quota of {{ $name }} ({{ $limits.quota }}) does, and then
+refuses the writes of all keyspaces. A store needs twice its data and half a GiB: docs/operations/install.md#disks
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* The bytes of a size such as 2GiB, 1.5Gi or 20G. */}}
+{{- define "ashlar.bytes" }}
+{{- $unit := regexFind "[a-zA-Z]*$" (toString .) }}
+{{- $bytes := trimSuffix $unit (toString .) | float64 }}
+{{- range until (get (dict "K" 1 "M" 2 "G" 3 "T" 4 "P" 5) (trunc 1 $unit | upper) | int) }}
+{{- $bytes = mulf $bytes (ternary 1024 1000 (contains "i" $unit)) }}
+{{- end }}
+{{- $bytes }}
 {{- end }}

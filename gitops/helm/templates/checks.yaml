@@ -1,8 +1,8 @@
 {{- /* Combinations of values that values.schema.json cannot refuse with a clear message. */}}
 {{- $etcd := .Values.etcd | default dict }}
 {{- $tls := .Values.tls | default dict }}
-{{- if and (or $etcd.keyspaces $etcd.clientCertificates) (not $etcd.enabled) }}
-{{- fail "etcd.keyspaces and etcd.clientCertificates need etcd.enabled=true" }}
+{{- if and (or $etcd.keyspaces $etcd.retention $etcd.clientCertificates) (not $etcd.enabled) }}
+{{- fail "etcd.keyspaces, etcd.retention and etcd.clientCertificates need etcd.enabled=true" }}
 {{- end }}
 {{- if and (or $etcd.clientCertificates ($tls.certManager).enabled) (not $tls.enabled) }}
 {{- fail "etcd.clientCertificates and tls.certManager.enabled need tls.enabled=true" }}

@@ -11,6 +11,22 @@ data:
   {{ quote $name }}: "{{ ($limits).quota | default 0 }}{{ with ($limits).rate }} {{ int . }}/s{{ end }}"
   {{- end }}
 {{- end }}
+{{- $retention := dict }}
+{{- range $name, $limits := .Values.etcd.keyspaces }}
+{{- /* 0 is a value: it overrides etcd.retention. */}}
+{{- if not (kindIs "invalid" ($limits).retention) }}
+{{- $_ := set $retention $name (toString $limits.retention) }}
+{{- end }}
+{{- end }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: keyspace-retention
+  namespace: {{ quote .Release.Namespace }}
+{{- with $retention }}
+data: {{ toJson . }}
+{{- end }}
 {{- range $name, $limits := .Values.etcd.keyspaces }}
 ---
 apiVersion: v1

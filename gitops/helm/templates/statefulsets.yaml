@@ -31,6 +31,11 @@
 {{- $_ := set $env "ASHLAR_ETCD_PORT" "2379" }}
 {{- $_ := set $env "ASHLAR_KEYSPACES_DIR" "/etc/ashlar/keyspaces" }}
 {{- $_ := set $files "keyspaces" "configMap: {name: keyspaces}" }}
+{{- $_ := set $env "ASHLAR_RETENTION_DIR" "/etc/ashlar/retention" }}
+{{- $_ := set $files "retention" "configMap: {name: keyspace-retention}" }}
+{{- with $.Values.etcd.retention }}
+{{- $_ := set $env "ASHLAR_KEYSPACE_RETENTION" . }}
+{{- end }}
 {{- if $.Values.etcd.clientCertificates }}
 {{- $_ := set $env "ASHLAR_ETCD_CLIENT_CA_FILE" "/etc/ashlar/etcd-clients/ca.crt" }}
 {{- $_ := set $files "etcd-clients" "secret: {secretName: ashlar-etcd-clients, items: [{key: ca.crt, path: ca.crt}]}" }}

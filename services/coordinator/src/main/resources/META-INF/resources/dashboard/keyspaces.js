@@ -15,8 +15,8 @@ export async function showKeyspaces(part) {
       code('http://team-a.ashlar.svc:2379'), ' is the keyspace team-a. Other names of the cluster mean ', code('default'), '. ',
       'Select a name to browse its keys.'),
     search, list,
-    el('p', { className: 'soft' }, 'Add one, or change its limits: ', code('ashlar keyspace create team-a --quota 2GiB --rate 500'), '. Where the cluster is ',
-      'kept in git: ', code('make keyspace NAME=team-a QUOTA=2GiB RATE=500'), ', then commit and push.'));
+    el('p', { className: 'soft' }, 'Add one, or change its limits: ', code('ashlar keyspace create team-a --quota 128MiB --rate 500'), '. Where the cluster is ',
+      'kept in git: ', code('make keyspace NAME=team-a QUOTA=128MiB RATE=500'), ', then commit and push.'));
   let all = [];
   const draw = () => redraw(list, ...found(all, field.value));
   while (part.isConnected) {
@@ -40,7 +40,8 @@ function found(all, part) {
   return [
     el('p', { className: 'failed', hidden: !full.length }, `Full, or nearly: ${full.slice(0, SHOWN).join(', ')}. A keyspace at its quota refuses puts until `
       + 'keys are deleted and compacted, or the quota is raised. Other keyspaces are not affected.'),
-    table(['Keyspace', 'Size', 'Quota', 'Requests a second', 'Revision'], named.slice(0, SHOWN).map(row)),
+    table(['Keyspace', 'Size', 'Quota', 'Requests a second', 'Revision', 'Retention', 'Apply time, last minute', 'State'],
+      named.slice(0, SHOWN).map(row)),
     el('p', { hidden: named.length <= SHOWN }, `These are the first ${SHOWN} of ${count(named.length, 'keyspace')}.`),
   ];
 }
@@ -52,4 +53,7 @@ const row = keyspace => [
     `${size(keyspace.quota_bytes)}, ${Math.floor(100 * keyspace.bytes / keyspace.quota_bytes)} % used`) : 'none',
   keyspace.requests_per_s ? `at most ${keyspace.requests_per_s.toLocaleString('en')} at each store` : 'no limit',
   `${keyspace.revision}`,
+  keyspace.retention === '0' ? 'all history' : keyspace.retention ?? '',
+  keyspace.apply_ms ? `${keyspace.apply_percent} % (${keyspace.apply_ms.toLocaleString('en')} ms)` : '',
+  keyspace.state ?? '',
 ];

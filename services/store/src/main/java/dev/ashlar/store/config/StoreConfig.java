@@ -61,6 +61,16 @@ public interface StoreConfig {
     /** Directory that declares keyspaces of etcd's API: one file for each, with its quota, such as 2GiB. */
     Optional<String> keyspacesDir();
 
+    /**
+     * History that automatic compaction leaves to keyspaces without a retention of their own: an age such as 1h, a
+     * number of revisions such as 10000rev, or 0 to keep all history.
+     */
+    @WithDefault("0")
+    String keyspaceRetention();
+
+    /** Directory with the retention of single keyspaces: one file for each, named like the keyspace. */
+    Optional<String> retentionDir();
+
     /** How often a watch of etcd's API that asked for it learns that nothing has changed, in milliseconds. */
     @WithDefault("600000")
     long etcdProgressMs();

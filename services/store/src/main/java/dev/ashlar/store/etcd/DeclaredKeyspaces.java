@@ -77,7 +77,7 @@ class DeclaredKeyspaces {
     }
 
     /** The contents of the files by their names. */
-    private static Map<String, String> read(Path directory) throws IOException {
+    static Map<String, String> read(Path directory) throws IOException {
         Map<String, String> files = new TreeMap<>();
         if (Files.isDirectory(directory)) {
             // Kubernetes keeps the files in directories whose names begin with a dot.

@@ -38,6 +38,7 @@ public class EtcdPort {
     private final EtcdBackends backends;
     private final DeclaredKeyspaces declared;
     private final KeysJoin join;
+    private final AutoCompaction compaction;
     private final KeyspaceMetrics metrics;
     private final CallRecorder recorder;
     private Optional<EtcdServer> server = Optional.empty();
@@ -51,6 +52,7 @@ public class EtcdPort {
             EtcdBackends backends,
             DeclaredKeyspaces declared,
             KeysJoin join,
+            AutoCompaction compaction,
             KeyspaceMetrics metrics,
             CallRecorder recorder) {
         this.vertx = vertx;
@@ -60,6 +62,7 @@ public class EtcdPort {
         this.backends = backends;
         this.declared = declared;
         this.join = join;
+        this.compaction = compaction;
         this.metrics = metrics;
         this.recorder = recorder;
     }
@@ -74,6 +77,7 @@ public class EtcdPort {
         join.start();
         // The HTTP API reaches the keyspaces without the port.
         declared.start();
+        compaction.start();
         metrics.start();
         if (config.etcdPort() == 0) {
             return;

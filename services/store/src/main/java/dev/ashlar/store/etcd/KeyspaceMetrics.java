@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -20,6 +21,7 @@ import io.micrometer.core.instrument.Tags;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.store.keyspace.ApplyTimes;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.kv.KeyCounts;
@@ -28,7 +30,7 @@ import dev.ashlar.store.replica.Replicas;
 
 /**
  * Metrics of keyspaces. There may be thousands of them, so only the {@value #SHOWN_MAX} largest ones have series for what
- * they hold, and only the {@value #SHOWN_MAX} busiest ones for their clients at this store.
+ * they hold, and only the {@value #SHOWN_MAX} busiest ones for their apply time and their clients at this store.
  */
 @Singleton
 class KeyspaceMetrics {
@@ -46,6 +48,7 @@ class KeyspaceMetrics {
     private final FullKeyspaces full;
     private final IntegrityLoop integrity;
     private final Map<EtcdBackend, List<Meter>> busiest = new HashMap<>();
+    private final Map<KeyspaceEntry, List<Meter>> costliest = new HashMap<>();
 
     @Inject
     KeyspaceMetrics(
@@ -97,6 +100,7 @@ class KeyspaceMetrics {
                     sizes.register(size, true);
                     quotas.register(quota, true);
                     keys.register(key, true);
+                    renewCostliest();
                     renewBusiest();
                     return null;
                 }));
@@ -126,14 +130,50 @@ class KeyspaceMetrics {
                 .limit(SHOWN_MAX)
                 .map(Used::keyspace)
                 .collect(Collectors.toSet());
-        busiest.entrySet().removeIf(old -> {
+        renew(busiest, now, this::register);
+    }
+
+    private void renewCostliest() {
+        Set<KeyspaceEntry> now = keyspaces().stream()
+                .flatMap(all -> all.byName().values().stream()
+                        .map(entry -> Map.entry(entry, all.applyTimes().recentNanos(entry.getNumber()))))
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .limit(SHOWN_MAX)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        renew(costliest, now, this::registerApplyTime);
+    }
+
+    private <K> void renew(Map<K, List<Meter>> shown, Set<K> now, Function<K, List<Meter>> register) {
+        shown.entrySet().removeIf(old -> {
             boolean gone = !now.contains(old.getKey());
             if (gone) {
                 old.getValue().forEach(registry::remove);
             }
             return gone;
         });
-        now.forEach(backend -> busiest.computeIfAbsent(backend, this::register));
+        now.forEach(keyspace -> shown.computeIfAbsent(keyspace, register));
+    }
+
+    private List<Meter> registerApplyTime(KeyspaceEntry entry) {
+        int number = entry.getNumber();
+        return List.of(
+                FunctionCounter.builder(
+                                "ashlar_keyspace_apply_seconds",
+                                this,
+                                _ -> applied(times -> times.totalNanos(number)) / 1e9)
+                        .description("Time spent applying the keyspace's writes")
+                        .tag("keyspace", entry.getName())
+                        .register(registry),
+                FunctionCounter.builder(
+                                "ashlar_keyspace_slow_entries", this, _ -> applied(times -> times.slowEntries(number)))
+                        .description("Log entries that took 100 ms or more to apply")
+                        .tag("keyspace", entry.getName())
+                        .register(registry));
+    }
+
+    private long applied(Function<ApplyTimes, Long> count) {
+        return keyspaces().map(VisibleKeyspaces::applyTimes).map(count).orElse(0L);
     }
 
     private List<Meter> register(EtcdBackend backend) {
@@ -147,6 +187,11 @@ class KeyspaceMetrics {
                 FunctionCounter.builder("ashlar_keyspace_refused", backend, used -> used.load()
                                 .refused())
                         .description("Requests, streams and watches beyond a limit of the keyspace")
+                        .tag("keyspace", name)
+                        .register(registry),
+                Gauge.builder("ashlar_keyspace_concurrency_limit", backend, used -> used.load()
+                                .concurrencyLimit())
+                        .description("Adaptive limit on the keyspace's requests in flight")
                         .tag("keyspace", name)
                         .register(registry),
                 Gauge.builder("ashlar_keyspace_watches", backend, used -> used.load()

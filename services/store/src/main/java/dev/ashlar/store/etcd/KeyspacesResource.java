@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
@@ -16,6 +18,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import io.smallrye.common.annotation.NonBlocking;
 import io.vertx.core.Future;
@@ -57,7 +60,9 @@ public class KeyspacesResource {
             @Schema(description = "Declarations of keyspaces that cannot be read")
             List<String> problems) {}
 
+    /** The last four fields are absent while a store of release 0.2.0 leads. */
     @RegisterForReflection
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     @Schema(requiredProperties = {"name", "revision", "bytes", "quota_bytes", "requests_per_s", "full"})
     public record Keyspace(
             String name,
@@ -72,7 +77,19 @@ public class KeyspacesResource {
             int requestsPerS,
 
             @Schema(description = "Whether 95 % of the quota are used")
-            boolean full) {}
+            boolean full,
+
+            @Schema(description = "Either ready or migrating or restoring")
+            String state,
+
+            @Schema(description = "History that automatic compaction keeps; 0 for all")
+            String retention,
+
+            @Schema(description = "Apply time on the leader in the last minute")
+            Long applyMs,
+
+            @Schema(description = "Share of the apply time of all keyspaces in the last minute")
+            Long applyPercent) {}
 
     @RegisterForReflection
     @Schema(requiredProperties = {"name", "quota_bytes", "requests_per_s"})
@@ -86,6 +103,7 @@ public class KeyspacesResource {
     private final AccessRoute access;
     private final KeyspaceAudit audit;
     private final DeclaredKeyspaces declared;
+    private final DeclaredRetention retention;
 
     @Inject
     KeyspacesResource(
@@ -93,12 +111,14 @@ public class KeyspacesResource {
             EtcdBackends backends,
             AccessRoute access,
             KeyspaceAudit audit,
-            DeclaredKeyspaces declared) {
+            DeclaredKeyspaces declared,
+            DeclaredRetention retention) {
         this.leader = leader;
         this.backends = backends;
         this.access = access;
         this.audit = audit;
         this.declared = declared;
+        this.retention = retention;
     }
 
     static void register(@Observes Router router, Resources resources) {
@@ -116,25 +136,33 @@ public class KeyspacesResource {
     }
 
     private KeyspaceList permitted(HttpServerRequest request, KeyspaceReport report) {
+        long allApplyNanos = report.getKeyspacesList().stream()
+                .mapToLong(KeyspaceState::getApplyNanos)
+                .sum();
         return new KeyspaceList(
                 report.getKeyspacesList().stream()
                         .filter(keyspace -> access.permits(request, new Permission.Keyspace(keyspace.getName())))
-                        .map(KeyspacesResource::keyspace)
+                        .map(state -> keyspace(state, allApplyNanos))
                         .toList(),
-                declared.problems().entrySet().stream()
+                Stream.concat(declared.problems().entrySet().stream(), retention.problems().entrySet().stream())
                         .filter(problem -> access.permits(request, new Permission.Keyspace(problem.getKey())))
                         .map(Map.Entry::getValue)
                         .toList());
     }
 
-    private static Keyspace keyspace(KeyspaceState state) {
+    private static Keyspace keyspace(KeyspaceState state, long allApplyNanos) {
+        boolean isReported = !state.getState().isEmpty();
         return new Keyspace(
                 state.getName(),
                 state.getRevision(),
                 state.getBytes(),
                 state.getQuotaBytes(),
                 state.getRequestsPerS(),
-                FullKeyspaces.isFull(state.getBytes(), state.getQuotaBytes()));
+                FullKeyspaces.isFull(state.getBytes(), state.getQuotaBytes()),
+                isReported ? state.getState() : null,
+                isReported ? state.getRetention() : null,
+                isReported ? TimeUnit.NANOSECONDS.toMillis(state.getApplyNanos()) : null,
+                isReported ? Math.round(100.0 * state.getApplyNanos() / Math.max(1, allApplyNanos)) : null);
     }
 
     @PUT

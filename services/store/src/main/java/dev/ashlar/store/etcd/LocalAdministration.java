@@ -14,22 +14,29 @@ import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.etcd.proto.StatusResponse;
 import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
+import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.replica.Replica;
 
 /** Executes requests of stores and of the cluster's administrators on the leader. They need no etcd login. On event loops. */
 @Singleton
 class LocalAdministration {
+    /** The age limit of the key table, which no setting changes. */
+    private static final String KEY_TABLE_RETENTION = "1h";
+
     private final ThisStore store;
     private final Freshness freshness;
     private final LocalReads reads;
     private final LocalWrites writes;
+    private final DeclaredRetention retention;
 
     @Inject
-    LocalAdministration(ThisStore store, Freshness freshness, LocalReads reads, LocalWrites writes) {
+    LocalAdministration(
+            ThisStore store, Freshness freshness, LocalReads reads, LocalWrites writes, DeclaredRetention retention) {
         this.store = store;
         this.freshness = freshness;
         this.reads = reads;
         this.writes = writes;
+        this.retention = retention;
     }
 
     /** Applies a command of a store, or of an administrator of the cluster, so that no login is needed. */
@@ -68,11 +75,24 @@ class LocalAdministration {
                                 .setNumber(entry.getNumber())
                                 .setQuotaBytes(entry.getQuotaBytes())
                                 .setRequestsPerS(Load.requestsPerS(entry))
+                                .setState(state(seen))
+                                .setRetention(
+                                        seen.isJoined()
+                                                ? KEY_TABLE_RETENTION
+                                                : retention.of(entry.getName()).text())
+                                .setApplyNanos(keyspaces.applyTimes().recentNanos(entry.getNumber()))
                                 .setRevision(seen.revision())
                                 .setBytes(seen.bytes())));
             }
             return report.build().toByteArray();
         });
+    }
+
+    private static String state(Seen keyspace) {
+        if (!keyspace.isBeingRestored()) {
+            return "ready";
+        }
+        return keyspace.isBeingCopied() ? "migrating" : "restoring";
     }
 
     /**

@@ -5,6 +5,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.node.config.SettingProblems;
+import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.config.StoreConfig;
 
 /** Permitted values for the settings of a store. */
@@ -44,6 +45,8 @@ final class ConfigCheck {
         problems.range("ASHLAR_START_ALONE_AFTER_MS", config.startAloneAfterMs(), 0, 86_400_000);
         problems.range("ASHLAR_VERIFY_EVERY_MS", config.verifyEveryMs(), 0, 30L * 24 * 3600 * 1000);
         problems.range("ASHLAR_VERIFY_BYTES_PER_SECOND", config.verifyBytesPerSecond(), MIB, 1L << 40);
+        problems.form(
+                "ASHLAR_KEYSPACE_RETENTION", config.keyspaceRetention(), HistoryRetention::of, HistoryRetention.FORMS);
         problems.refuse();
         if (System.getenv("ASHLAR_READY_LATCH_TIMEOUT_MS") != null) {
             Logger.getLogger(ConfigCheck.class)

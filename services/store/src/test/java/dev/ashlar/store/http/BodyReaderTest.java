@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
 
 import io.vertx.core.Vertx;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.access.load.Admission;
-import dev.ashlar.access.load.ConcurrencyLimit;
+import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
@@ -45,10 +46,11 @@ class BodyReaderTest {
         router.route()
                 .handler(
                         new Admission(
-                                new ConcurrencyLimit(100, 100, 1, budget.defaultAccount()),
+                                ConcurrencyLimits.fixed(budget),
                                 budget,
                                 request -> false,
-                                "Peer")::handle);
+                                "Peer",
+                                _ -> OptionalInt.empty())::handle);
         router.route()
                 .handler(routing -> reader.read(
                         routing.request(),

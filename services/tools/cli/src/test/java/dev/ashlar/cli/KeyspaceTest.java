@@ -83,11 +83,12 @@ class KeyspaceTest {
         store.answers(
                 200,
                 "{\"keyspaces\":[{\"name\":\"default\",\"revision\":7,\"bytes\":0,\"quota_bytes\":0,\"requests_per_s\":0},"
-                        + "{\"name\":\"team-a\",\"revision\":12,\"bytes\":1610612736,\"quota_bytes\":2147483648,\"requests_per_s\":500}]}");
+                        + "{\"name\":\"team-a\",\"revision\":12,\"bytes\":1610612736,\"quota_bytes\":2147483648,\"requests_per_s\":500,"
+                        + "\"retention\":\"1h\",\"apply_ms\":4100,\"apply_percent\":93,\"state\":\"migrating\"}]}");
         assertThat(ashlar("keyspace", "ls").out()).isEqualTo("""
-                KEYSPACE  SIZE     QUOTA    USED  RATE   REVISION
-                default   0 B      -        -     -      7
-                team-a    1.5 GiB  2.0 GiB  75 %  500/s  12
+                KEYSPACE  SIZE     QUOTA    USED  RATE   REVISION  RETENTION  APPLY           STATE
+                default   0 B      -        -     -      7         -          -               -
+                team-a    1.5 GiB  2.0 GiB  75 %  500/s  12        1h         93 % (4100 ms)  migrating
                 """);
     }
 

@@ -3,6 +3,8 @@ package dev.ashlar.node.config;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.common.StoreId;
@@ -90,6 +92,13 @@ public final class SettingProblems {
     public void text(String name, String value) {
         if (value.isBlank()) {
             problems.add(name + " must not be empty");
+        }
+    }
+
+    /** Checks a text that the caller can parse. */
+    public void form(String name, String value, Function<String, Optional<?>> parser, String permitted) {
+        if (parser.apply(value).isEmpty()) {
+            problems.add(name + " is '" + value + "'; it must be " + permitted);
         }
     }
 

@@ -44,6 +44,19 @@ class DeclaredKeyspacesTest {
     }
 
     @Test
+    void theRetentionHasAFileOfItsOwnAndStaysUnlessGiven() throws Exception {
+        assertThat(keyspace("team-a", "64MiB", "", "1h")).isZero();
+        assertThat(keyspace("team-a", "", "", "500rev")).isZero();
+        assertThat(keyspace("team-a", "128MiB")).isZero();
+        assertThat(keyspace("team-a", "1MiB", "", "5")).isEqualTo(2);
+
+        assertThat(Files.readString(component.resolve("retention")))
+                .endsWith("\nteam-a=500rev\n")
+                .containsOnlyOnce("\nteam-a");
+        assertThat(Files.readString(component.resolve("quotas"))).endsWith("\nteam-a=128MiB\n");
+    }
+
+    @Test
     void whatIsNoLimitChangesNothing() throws Exception {
         String before = Files.readString(component.resolve("quotas"));
 

@@ -94,7 +94,8 @@ class DashboardTest extends Dashboard {
 
         browser.load(page + "#/keyspaces");
         browser.awaitText("1.0 MiB, 0 % used");
-        assertThat(texts("#keyspaces td")).contains("default", "no limit", "team-a", "at most 500 at each store");
+        assertThat(texts("#keyspaces td"))
+                .contains("default", "no limit", "team-a", "at most 500 at each store", "all history", "ready");
         assertThat(texts("nav [aria-current]")).containsExactly("Keyspaces");
         picture("keyspaces", WIDE, false);
         picture("keyspaces-phone", PHONE, true);

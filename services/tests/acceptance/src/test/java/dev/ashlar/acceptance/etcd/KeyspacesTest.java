@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -138,11 +139,12 @@ class KeyspacesTest {
 
     @Test
     @Tag("faults")
-    void operatorsSeeWhichKeyspaceIsFull(@TempDir Path declared) throws Exception {
+    void operatorsSeeWhichKeyspaceIsFull(@TempDir Path declared, @TempDir Path retention) throws Exception {
         Settings settings = (name, environment) -> {
             EtcdCluster.SETTINGS.apply(name, environment);
             if (name.startsWith("store-")) {
                 environment.put("ASHLAR_KEYSPACES_DIR", declared.toString());
+                environment.put("ASHLAR_RETENTION_DIR", retention.toString());
             }
         };
         LocalCluster cluster = LocalCluster.start("keyspace-full", new ClusterSize(1, 1, 1), settings);
@@ -182,7 +184,33 @@ class KeyspacesTest {
             cluster.await(
                     "the corrected quota",
                     () -> AshlarCli.run(cluster, "status", "--check").exit() == 0);
+
+            assertThatRetentionFreesAFullKeyspace(etcd, retention);
         }
+    }
+
+    private static void assertThatRetentionFreesAFullKeyspace(EtcdCluster etcd, Path retention) throws IOException {
+        ServerProcess store = etcd.cluster().stores().getFirst();
+        HostClient team = new HostClient("team-b.ashlar");
+        String large = "{\"key\":\"a2V5\",\"value\":\"" + "eHh4".repeat(33_000) + "\"}";
+        Supplier<JsonNode> overwrite = () -> team.call(store, "kv/put", large);
+        assertThat(put(store, "key", "newer").has("header")).isTrue();
+        for (String kept : List.of("1s", "2rev")) {
+            etcd.cluster().await("a full keyspace", () -> Stream.generate(overwrite)
+                    .limit(20)
+                    .anyMatch(response -> response.toString().contains("space exceeded")));
+
+            Files.writeString(retention.resolve("team-b"), kept);
+
+            etcd.cluster().await("the retention", () -> run(etcd, "ls").contains(" " + kept + " "));
+            etcd.cluster().await("a compaction", () -> overwrite.get().has("header"));
+        }
+        assertThat(run(etcd, "ls")).containsPattern("team-b .* 2rev .* ready");
+        assertThat(new HostClient("team-a.ashlar")
+                        .call(store, "kv/range", "{\"key\":\"a2V5\",\"revision\":2}")
+                        .has("kvs"))
+                .as("history of a keyspace without a retention")
+                .isTrue();
     }
 
     private static String metrics(ServerProcess store) {

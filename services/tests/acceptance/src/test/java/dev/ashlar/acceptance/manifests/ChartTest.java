@@ -52,7 +52,8 @@ class ChartTest {
 
     @Test
     void everyOptionEqualsItsComponent() throws Exception {
-        ok(directory, "bin/keyspace", "team-a", "2GiB", "1000000");
+        ok(directory, "bin/keyspace", "team-a", "2GiB", "1000000", "1h");
+        ok(directory, "bin/keyspace", "team-c", "", "", "0");
         ok(directory, "bin/keyspace", "team-b");
         Files.writeString(
                 directory.resolve("gitops/parameters/parameters.yaml"),
@@ -75,7 +76,7 @@ class ChartTest {
                         etcd:
                           enabled: true
                           clientCertificates: true
-                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000}, team-b: {}}
+                          keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {}, team-c: {retention: 0}}
                         tls: {enabled: true, certManager: {enabled: true}}
                         backup: {enabled: true, s3: {enabled: true}}
                         restore: {enabled: true}
@@ -174,6 +175,28 @@ class ChartTest {
         assertThat(notes("{}")).contains("Ashlar starts").doesNotContain("WARNING");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "null,256MiB,false",
+        "null,257MiB,true",
+        "4.5Gi,2GiB,false",
+        "4.5G,2Gi,true",
+        "5000000000,2Gi,false",
+        "100Mi,0,false"
+    })
+    void warnsWhenAQuotaDoesNotFitTheClaim(String claim, String quota, boolean warns) throws Exception {
+        String notes = notes("{store: {storage: %s}, etcd: {enabled: true, keyspaces: {a: {quota: %s}, b: null}}}"
+                .formatted(claim, quota));
+
+        assertThat(notes.contains("fills up before the quota of a")).as(notes).isEqualTo(warns);
+    }
+
+    @Test
+    void theRetentionOfAllKeyspacesIsASettingOfTheStores() throws Exception {
+        assertThat(variables(helm("{etcd: {enabled: true, retention: 500rev}}").only("StatefulSet/store")))
+                .containsEntry("ASHLAR_KEYSPACE_RETENTION", "500rev");
+    }
+
     /** What {@code helm install} prints. {@code helm template} leaves it out, so a copy of the chart has it as an object. */
     private String notes(String values) throws Exception {
         chart = directory.resolve("gitops/helm");
@@ -244,6 +267,7 @@ class ChartTest {
             {etcd: {keyspaces: {a: {}}}}                             | etcd.enabled=true
             {etcd: {enabled: true, keyspaces: {a: {quota: 2GB}}}}    | quota
             {etcd: {enabled: true, keyspaces: {store-headless: {}}}} | store-headless
+            {etcd: {enabled: true, retention: 5}}                    | retention
             {restore: {enabled: true}}                               | backup.enabled=true
             """)
     void mistakesAreRefused(String values, String reason) throws Exception {

@@ -97,25 +97,34 @@ public final class KeyspaceCommand implements Command {
     }
 
     private static void list(Session session) throws InterruptedException {
-        Table table = new Table("KEYSPACE", "SIZE", "QUOTA", "USED", "RATE", "REVISION");
+        Table table = new Table("KEYSPACE", "SIZE", "QUOTA", "USED", "RATE", "REVISION", "RETENTION", "APPLY", "STATE");
         for (JsonValue keyspace : keyspaces(session)) {
             if (session.output() == OutputFormat.json) {
                 session.terminal().out().println(keyspace);
             } else {
                 long quota = keyspace.path("quota_bytes").asLong();
                 long rate = keyspace.path("requests_per_s").asLong();
+                String retention = keyspace.path("retention").asText("0");
                 table.row(
                         keyspace.path("name").asText(),
                         Size.of(keyspace.path("bytes").asLong()),
                         quota == 0 ? "-" : Size.of(quota),
                         quota == 0 ? "-" : KeyspaceLine.percentUsed(keyspace) + " %",
                         rate == 0 ? "-" : rate + "/s",
-                        keyspace.path("revision").asText());
+                        keyspace.path("revision").asText(),
+                        retention.equals("0") ? "-" : retention,
+                        applyTime(keyspace),
+                        keyspace.path("state").asText("-"));
             }
         }
         if (session.output() != OutputFormat.json) {
             table.print(session.terminal().out());
         }
+    }
+
+    private static String applyTime(JsonValue keyspace) {
+        long ms = keyspace.path("apply_ms").asLong();
+        return ms == 0 ? "-" : keyspace.path("apply_percent").asLong() + " % (" + ms + " ms)";
     }
 
     private static long bytes(String size) {
