@@ -983,6 +983,12 @@ paths:
       description: The body is a CopyStep of state.proto. Safe to retry.
       tags:
       - cluster
+      parameters:
+      - name: check
+        in: query
+        description: Run no step and report how the store would serve the keyspace
+        schema:
+          type: boolean
       requestBody:
         required: false
         content:

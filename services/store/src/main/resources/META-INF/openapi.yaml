@@ -505,6 +505,11 @@ paths:
       summary: One step of the migration of a running etcd
       description: The body is a CopyStep of state.proto. Safe to retry.
       tags: [cluster]
+      parameters:
+        - name: check
+          in: query
+          description: Run no step and report how the store would serve the keyspace
+          schema: {type: boolean}
       requestBody:
         required: false
         content:

@@ -3,6 +3,7 @@ package dev.ashlar.access;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -166,6 +167,11 @@ public final class Access implements AutoCloseable {
     /** The token with the name in a client's certificate; see {@link TokenTable#named}. */
     public Token tokenNamed(String name) {
         return tokens().named(name);
+    }
+
+    /** The tokens that clients can present; none if this process requires none. */
+    public List<Token> clientTokens() {
+        return on ? tokens().ofClients() : List.of();
     }
 
     /** The access filter of this process; to be made its first route. */

@@ -17,6 +17,7 @@ import io.vertx.ext.web.Router;
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.protobuf.KeyspaceSetup;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.CopyStatus;
 import dev.ashlar.etcd.proto.CopyStep;
@@ -31,7 +32,8 @@ import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /v1/keyspaces/{name}/copy}: one step of {@code ashlar migrate}. The body is a {@link CopyStep}, and the response a
- * {@link CopyStatus}. A request may be sent twice.
+ * {@link CopyStatus}. A request may be sent twice. With {@code ?check=true}, no step runs, and the response is a
+ * {@link KeyspaceSetup}.
  */
 @Singleton
 class CopyRoute {
@@ -45,6 +47,7 @@ class CopyRoute {
     private final Replicas replicas;
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
+    private final SetupCheck setup;
 
     @Inject
     CopyRoute(
@@ -53,13 +56,15 @@ class CopyRoute {
             LeaderCalls leader,
             Replicas replicas,
             RouteSupport calls,
-            KeyspaceAudit audit) {
+            KeyspaceAudit audit,
+            SetupCheck setup) {
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
         this.replicas = replicas;
         this.calls = calls;
         this.audit = audit;
+        this.setup = setup;
     }
 
     void register(@Observes Router router) {
@@ -67,13 +72,15 @@ class CopyRoute {
     }
 
     private void handle(HttpServerRequest request, String keyspace) {
-        QueryString.parse(request.query(), Set.of());
+        boolean checks = QueryString.parse(request.query(), Set.of("check")).flag("check");
         backends.checkName(keyspace);
         Actor actor = audit.actor(request);
         bodies.read(
                 request,
                 BODY_BYTES_MAX,
-                body -> calls.guarded(request, () -> execute(keyspace, parse(request, body), actor)
+                body -> calls.guarded(request, () -> (checks
+                                ? setup.of(keyspace).map(KeyspaceSetup::encoded)
+                                : execute(keyspace, parse(request, body), actor))
                         .onSuccess(status -> request.response()
                                 .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
                                 .end(Buffer.buffer(status)))

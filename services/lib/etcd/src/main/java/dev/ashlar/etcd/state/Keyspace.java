@@ -133,11 +133,11 @@ public class Keyspace {
         return counters.getRestoring() && counters.hasCopy();
     }
 
-    /** The keys of a copy in progress after a key, which no client can read yet. */
+    /** The keys of a copy after a key, before or after its cutover. */
     public Applied copied(ByteString last) throws IOException {
         CopyStatus.Builder status = CopyStatus.newBuilder();
-        if (isBeingCopied() && !counters.getCopy().getDiscarding()) {
-            status.setState(CopyStatus.State.COPYING)
+        if (counters.hasCopy() && !counters.getCopy().getDiscarding()) {
+            status.setState(isBeingCopied() ? CopyStatus.State.COPYING : CopyStatus.State.CUT_OVER)
                     .setProgress(counters.getCopy())
                     .addAllKeys(keysAfter(last));
         }

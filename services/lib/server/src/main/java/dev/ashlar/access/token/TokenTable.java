@@ -105,6 +105,15 @@ public final class TokenTable {
         return byName.getOrDefault(name, Token.NOBODY);
     }
 
+    /** All tokens except those of the cluster's processes. */
+    public List<Token> ofClients() {
+        return places.values().stream()
+                .flatMap(Arrays::stream)
+                .map(Entry::token)
+                .filter(token -> !token.isPeer())
+                .toList();
+    }
+
     /** SHA-256 of a token's text. */
     static byte[] sha256(String text) {
         return SHA_256.get().digest(text.getBytes(StandardCharsets.UTF_8));

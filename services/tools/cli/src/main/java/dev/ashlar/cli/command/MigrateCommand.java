@@ -35,7 +35,7 @@ public final class MigrateCommand implements Command {
                 .description(
                         "It only reads etcd (3.4 or later). While the writers go on, it copies the keys, follows the"
                                 + " changes and compares both sides. Then it asks you to stop the writers, and opens the"
-                                + " keyspace at etcd's revision within seconds. Clients change only their endpoint.",
+                                + " keyspace at etcd's revision within seconds.",
                         "The keyspace is created if it is missing, and refuses clients until the cutover. After an"
                                 + " interruption the same command continues. After the cutover it checks that etcd has"
                                 + " not moved since.")
@@ -51,8 +51,8 @@ public final class MigrateCommand implements Command {
                 .option(
                         "--passwords",
                         "FILE",
-                        "Lines of NAME:PASSWORD for etcd's users, since etcd tells no passwords.")
-                .flag("--dry-run", "Check both sides and read all keys, but change nothing.")
+                        "Lines of NAME:PASSWORD for etcd's users, since etcd does not export them.")
+                .flag("--dry-run", "Read all keys and list what clients would lack, but change nothing.")
                 .flag("--cutover", "Do not ask: the writers have stopped already.")
                 .flag("--abort", "Discard an unfinished copy, and open the empty keyspace again.")
                 .examples(
@@ -166,27 +166,45 @@ public final class MigrateCommand implements Command {
                         + Counted.of(plan.roles(), "role") + " at revision " + plan.revision() + " into the keyspace "
                         + keyspace + "; nothing was changed",
                 JsonValue.object(
-                        "keyspace", keyspace,
-                        "revision", plan.revision(),
-                        "keys", plan.keys(),
-                        "bytes", plan.bytes(),
-                        "leases", plan.leases(),
-                        "users", plan.users(),
-                        "roles", plan.roles()));
+                        "keyspace",
+                        keyspace,
+                        "revision",
+                        plan.revision(),
+                        "keys",
+                        plan.keys(),
+                        "bytes",
+                        plan.bytes(),
+                        "leases",
+                        plan.leases(),
+                        "users",
+                        plan.users(),
+                        "roles",
+                        plan.roles(),
+                        "endpoint",
+                        plan.readiness().endpoint().orElse(null),
+                        "warnings",
+                        plan.readiness().warnings()));
     }
 
     private static int report(Session session, String keyspace, Migration.Result result) {
         String when = result.pause()
-                .map(pause -> String.format(
-                        Locale.ROOT, "The cutover took %.1f s; point the clients at it now", pause.toMillis() / 1e3))
+                .map(pause -> String.format(Locale.ROOT, "The cutover took %.1f s", pause.toMillis() / 1e3))
                 .orElse("An earlier run did that, and etcd has not moved since");
         return print(
                 session,
-                "migrated into the keyspace " + keyspace + " at revision " + result.revision() + ". " + when,
+                "migrated into the keyspace " + keyspace + " at revision " + result.revision() + ". " + when + ". "
+                        + result.readiness().nextStep(),
                 JsonValue.object(
-                        "keyspace", keyspace,
-                        "revision", result.revision(),
-                        "cutover_ms", result.pause().map(Duration::toMillis).orElse(null)));
+                        "keyspace",
+                        keyspace,
+                        "revision",
+                        result.revision(),
+                        "cutover_ms",
+                        result.pause().map(Duration::toMillis).orElse(null),
+                        "endpoint",
+                        result.readiness().endpoint().orElse(null),
+                        "warnings",
+                        result.readiness().warnings()));
     }
 
     private static int print(Session session, String text, Map<String, Object> json) {

@@ -1,11 +1,16 @@
 package dev.ashlar.cli.migrate;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.cli.CliException;
@@ -18,10 +23,12 @@ import dev.ashlar.cli.output.ValuePreview;
  *
  * <p>No step reads an old revision, which etcd may compact at any time: before each page the copy catches up with the changes,
  * and the page is read at the revision that it has then. A key of the base revision arrives with its page if it is still
- * unchanged, and otherwise as the previous version in its first change. Not thread-safe.
+ * unchanged, and otherwise just before its first change. Not thread-safe.
  */
 final class Copier implements AutoCloseable {
     private static final int WATCH_FAILURES_MAX = 5;
+    private static final int CHANGED_BYTES_MAX = 8 << 20;
+    private static final int SET_ENTRY_BYTES = 128;
 
     private final Source source;
     private final Target target;
@@ -33,6 +40,11 @@ final class Copier implements AutoCloseable {
     private Optional<Source.Watch> watch = Optional.empty();
     /** Changes that the watch repeats first, since it began within a revision. */
     private int repeated;
+
+    /** Some of the keys whose first change has arrived. Saves a read for each further change of a busy key. */
+    private final Set<ByteBuffer> changed = new HashSet<>();
+
+    private long changedBytes;
 
     Copier(Source source, Target target, Target.Progress copy) {
         this.source = source;
@@ -47,7 +59,7 @@ final class Copier implements AutoCloseable {
         return !source.isCompacted(lastWhole(position));
     }
 
-    private static long lastWhole(Position position) {
+    static long lastWhole(Position position) {
         return position.changes() == 0 ? position.revision() : position.revision() - 1;
     }
 
@@ -74,48 +86,76 @@ final class Copier implements AutoCloseable {
             } catch (IOException broken) {
                 close();
                 if (++failures == WATCH_FAILURES_MAX) {
-                    throw new CliException(
-                            ExitCode.UNREACHABLE,
-                            "the changes of etcd cannot be read: "
-                                    + ValuePreview.printable(String.valueOf(broken.getMessage())) + ".");
+                    throw unreadable(broken);
                 }
             }
         }
         writer.flush();
     }
 
+    static CliException unreadable(IOException broken) {
+        return new CliException(
+                ExitCode.UNREACHABLE,
+                "the changes of etcd cannot be read: " + ValuePreview.printable(String.valueOf(broken.getMessage()))
+                        + ". If etcd is slow, raise --timeout.");
+    }
+
+    private CliException compacted() {
+        return new CliException(
+                ExitCode.REFUSED,
+                "etcd has compacted the changes after revision " + revision()
+                        + " before they were copied, so the next run starts over.");
+    }
+
     private Source.Watch openWatch() throws InterruptedException {
         if (watch.isEmpty()) {
             if (!canContinue(source, writer.position())) {
-                throw new CliException(
-                        ExitCode.REFUSED,
-                        "etcd has compacted the changes after revision " + revision()
-                                + " before they were copied, so the next run starts over.");
+                throw compacted();
             }
-            watch = Optional.of(source.watch(lastWhole(writer.position()) + 1, !hasAllKeys));
+            watch = Optional.of(source.watch(lastWhole(writer.position()) + 1));
             repeated = writer.position().changes();
         }
         return watch.get();
     }
 
     private void add(Source.Changes received) throws InterruptedException {
-        for (Source.Change change : received.changes()) {
-            if (repeated > 0) {
-                repeated--;
-                continue;
-            }
-            // A transaction that deletes a key and creates it again tells the same previous version twice.
-            boolean creates = !change.isDeletion() && change.key().version() == 1;
-            Optional<KeyValue> missing = change.previous()
-                    .filter(previous -> !creates && previous.modRevision() <= base)
-                    .filter(previous -> Arrays.compareUnsigned(previous.key(), lastKey) > 0);
-            if (missing.isPresent()) {
-                writer.addReplaced(missing.get());
-            }
+        int skipped = Math.min(repeated, received.changes().size());
+        repeated -= skipped;
+        List<Source.Change> changes =
+                received.changes().subList(skipped, received.changes().size());
+        if (!hasAllKeys) {
+            addReplaced(changes);
+        }
+        for (Source.Change change : changes) {
             writer.add(change);
         }
         if (received.endsRevision()) {
             writer.endRevision();
+        }
+    }
+
+    /** Adds the keys of the base revision that these changes replace before their page is read. */
+    private void addReplaced(List<Source.Change> changes) throws InterruptedException {
+        if (changedBytes > CHANGED_BYTES_MAX) {
+            changed.clear();
+            changedBytes = 0;
+        }
+        List<Source.Change> first = new ArrayList<>();
+        for (Source.Change change : changes) {
+            byte[] key = change.key().key();
+            if (Arrays.compareUnsigned(key, lastKey) > 0 && changed.add(ByteBuffer.wrap(key))) {
+                changedBytes += key.length + SET_ENTRY_BYTES;
+                if (change.isDeletion() || change.key().createRevision() <= base) {
+                    first.add(change);
+                }
+            }
+        }
+        for (List<Source.Change> batch : Source.batches(first)) {
+            for (KeyValue replaced : source.replacedBy(batch).orElseThrow(this::compacted)) {
+                if (replaced.modRevision() <= base) {
+                    writer.addReplaced(replaced);
+                }
+            }
         }
     }
 
@@ -146,7 +186,6 @@ final class Copier implements AutoCloseable {
             writer.flush();
             hasAllKeys = page.isLast();
         }
-        close(); // The next watch needs no previous versions.
         progress.done();
     }
 

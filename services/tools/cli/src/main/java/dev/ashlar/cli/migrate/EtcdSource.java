@@ -1,6 +1,7 @@
 package dev.ashlar.cli.migrate;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -10,6 +11,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -31,11 +37,6 @@ final class EtcdSource implements Source {
     private static final byte[] ZERO = {0};
     private static final long RETRY_MS = 250;
 
-    /** A range is limited by its number of keys alone, so that number follows the size of the pages before it. */
-    private static final int PAGE_BYTES = 4 << 20;
-
-    private static final int PAGE_KEYS_MAX = 8_192;
-
     private final SourceOptions options;
     private final Grpc grpc;
     private String token = "";
@@ -43,7 +44,10 @@ final class EtcdSource implements Source {
     /** Until the first response, a failure is probably a wrong option, and is not retried. */
     private boolean wasReached;
 
-    private int pageKeys = 8;
+    private OptionalLong clusterId = OptionalLong.empty();
+    private final PageBounds bounds = new PageBounds();
+    private final ExecutorService readers = Executors.newFixedThreadPool(
+            BATCH_MAX, Thread.ofPlatform().daemon().name("etcd-read-", 0).factory());
 
     EtcdSource(SourceOptions options) {
         this.options = options;
@@ -71,8 +75,17 @@ final class EtcdSource implements Source {
 
     /** The header of the cheapest range: the count of one key. */
     private ProtoReader header(long revision) throws IOException {
-        return call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))
+        ProtoReader header = call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))
                 .message(1);
+        long id = header.number(1);
+        if (clusterId.orElse(id) != id) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "another cluster responds at " + options.url()
+                            + " now. Give --from the address of one member of the etcd.");
+        }
+        clusterId = OptionalLong.of(id);
+        return header;
     }
 
     @Override
@@ -81,40 +94,83 @@ final class EtcdSource implements Source {
     }
 
     private Page page(byte[] last, long revision) throws IOException {
-        ProtoReader response;
-        try {
-            response = call("KV/Range", field(1, last, ZERO), field(2, ZERO), number(3, pageKeys), number(4, revision));
-        } catch (IOException failed) {
-            boolean isTooLarge =
-                    failed instanceof Grpc.TooLargeException || is(failed, StatusException.RESOURCE_EXHAUSTED);
-            if (!isTooLarge || pageKeys == 1) {
-                throw failed;
+        while (true) {
+            ProtoReader response = range(last, revision);
+            List<KeyValue> keys = keysIn(response);
+            if (response.flag(3)) {
+                bounds.wasFull(keys.stream().mapToLong(KeyValue::bytes).sum(), response.number(4));
+            } else if (!bounds.widen()) {
+                return new Page(keys, true);
             }
-            pageKeys = Math.max(1, pageKeys / 8);
-            return page(last, revision);
+            if (!keys.isEmpty()) {
+                return new Page(keys, false);
+            }
         }
+    }
+
+    private ProtoReader range(byte[] last, long revision) throws IOException {
+        try {
+            return call(
+                    "KV/Range",
+                    field(1, last, ZERO),
+                    field(2, bounds.end(last)),
+                    number(3, bounds.limit()),
+                    number(4, revision));
+        } catch (IOException failed) {
+            boolean mayBeTooLarge = failed instanceof Grpc.TooLargeException
+                    || failed instanceof InterruptedIOException
+                    || is(failed, StatusException.RESOURCE_EXHAUSTED);
+            if (mayBeTooLarge && bounds.shrink()) {
+                return range(last, revision);
+            }
+            throw failed;
+        }
+    }
+
+    private static List<KeyValue> keysIn(ProtoReader range) throws IOException {
         List<KeyValue> keys = new ArrayList<>();
-        long bytes = 1;
-        for (ProtoReader key : response.messages(2)) {
+        for (ProtoReader key : range.messages(2)) {
             keys.add(KeyValue.read(key));
-            bytes += keys.getLast().bytes();
         }
-        if (response.flag(3)) {
-            pageKeys = Math.clamp((long) PAGE_BYTES * keys.size() / bytes, 1, Math.min(2 * pageKeys, PAGE_KEYS_MAX));
-        }
-        return new Page(keys, !response.flag(3));
+        return keys;
     }
 
     @Override
-    public Watch watch(long fromRevision, boolean withPrevious) {
-        byte[] create =
-                field(1, field(1, ZERO), field(2, ZERO), number(3, fromRevision), flag(6, withPrevious), flag(8, true));
+    public Optional<List<KeyValue>> replacedBy(List<Change> batch) throws InterruptedException {
+        List<Callable<ProtoReader>> reads = new ArrayList<>();
+        for (Change change : batch) {
+            byte[] request =
+                    joined(field(1, change.key().key()), number(4, change.key().modRevision() - 1));
+            reads.add(() -> grpc.call("etcdserverpb.KV/Range", token, request));
+        }
+        return retried(() -> unlessCompacted(() -> readConcurrently(reads)));
+    }
+
+    private List<KeyValue> readConcurrently(List<Callable<ProtoReader>> reads)
+            throws IOException, InterruptedException {
+        loginIfNeeded();
+        List<KeyValue> keys = new ArrayList<>();
+        for (Future<ProtoReader> read : readers.invokeAll(reads)) {
+            try {
+                keys.addAll(keysIn(read.get()));
+            } catch (ExecutionException failed) {
+                throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed);
+            }
+        }
+        return keys;
+    }
+
+    /** Without {@code fragment}: etcd takes quadratic time to split a response, and cannot be interrupted meanwhile. */
+    @Override
+    public Watch watch(long fromRevision) {
+        byte[] create = field(1, field(1, ZERO), field(2, ZERO), number(3, fromRevision));
         Grpc.Stream responses = grpc.stream("etcdserverpb.Watch/Watch", token, create);
         return new Watch() {
             @Override
             public Changes next() throws IOException {
                 while (true) {
-                    Changes found = changes(responses.next().orElseThrow(() -> new IOException("the watch has ended")));
+                    Changes found =
+                            changes(responses.nextPiece().orElseThrow(() -> new IOException("the watch has ended")));
                     if (!found.changes().isEmpty()) {
                         return found;
                     }
@@ -128,20 +184,17 @@ final class EtcdSource implements Source {
         };
     }
 
-    private static Changes changes(ProtoReader response) throws IOException {
+    private static Changes changes(Grpc.Piece piece) throws IOException {
+        ProtoReader response = piece.fields();
         if (response.flag(4) || response.flag(5)) {
             throw new IOException(
                     "etcd has canceled the watch: " + (response.flag(5) ? "compacted" : response.text(6)));
         }
         List<Change> changes = new ArrayList<>();
         for (ProtoReader event : response.messages(11)) {
-            KeyValue previous = KeyValue.read(event.message(3));
-            changes.add(new Change(
-                    event.flag(1),
-                    KeyValue.read(event.message(2)),
-                    Optional.of(previous).filter(key -> key.version() > 0)));
+            changes.add(new Change(event.flag(1), KeyValue.read(event.message(2))));
         }
-        return new Changes(changes, !response.flag(7));
+        return new Changes(changes, piece.endsMessage());
     }
 
     @Override
@@ -216,20 +269,24 @@ final class EtcdSource implements Source {
     // ---- Calls and their failures
 
     private interface Calls<T> {
-        T run() throws IOException;
+        T run() throws IOException, InterruptedException;
     }
 
-    private ProtoReader call(String method, byte[]... fields) throws IOException {
+    private void loginIfNeeded() throws IOException {
         if (needsLogin) {
             token = login(options.user(), options.password()).orElse("");
             needsLogin = false;
         }
+    }
+
+    private ProtoReader call(String method, byte[]... fields) throws IOException {
+        loginIfNeeded();
         ProtoReader response = grpc.call("etcdserverpb." + method, token, joined(fields));
         wasReached = true;
         return response;
     }
 
-    private static <T> Optional<T> unlessCompacted(Calls<T> calls) throws IOException {
+    private static <T> Optional<T> unlessCompacted(Calls<T> calls) throws IOException, InterruptedException {
         try {
             return Optional.of(calls.run());
         } catch (StatusException refused) {
@@ -305,6 +362,7 @@ final class EtcdSource implements Source {
 
     @Override
     public void close() {
+        readers.shutdownNow();
         grpc.close();
     }
 }

@@ -19,17 +19,21 @@ import okhttp3.Protocol;
 import okhttp3.Request;
 import okhttp3.RequestBody;
 import okhttp3.Response;
+import okio.Buffer;
 import okio.BufferedSource;
 
 import dev.ashlar.common.protobuf.ProtoReader;
 
-/** A gRPC client for calls with one request, and one response or a stream of them. Not thread-safe. */
+/** A gRPC client for calls with one request, and one response or a stream of them. Calls may run concurrently. */
 final class Grpc implements AutoCloseable {
     /** Limit for the response to a call. The caller can ask for fewer keys. */
     private static final int RESPONSE_BYTES_MAX = 16 << 20;
-    /** Limit for a message of a stream. The fragments of a watch are as large as etcd's {@code --max-request-bytes}. */
+    /** Limit for one field of a streamed message, such as an event. */
     private static final int STREAMED_BYTES_MAX = 48 << 20;
 
+    private static final int PIECE_BYTES = 256 << 10;
+    private static final int VARINT = 0;
+    private static final int LENGTH_DELIMITED = 2;
     private static final int PREFIX_BYTES = 5;
     private static final MediaType TYPE = MediaType.get("application/grpc");
     /** Keeps a silent stream open through load balancers. etcd closes a connection that pings more often than every 5 s. */
@@ -67,6 +71,9 @@ final class Grpc implements AutoCloseable {
             super("a response exceeds " + (bytesMax >> 20) + " MiB");
         }
     }
+
+    /** Consecutive fields of a message, and whether they are its last ones. */
+    record Piece(ProtoReader fields, boolean endsMessage) {}
 
     private final URI server;
     private final OkHttpClient calls;
@@ -107,7 +114,7 @@ final class Grpc implements AutoCloseable {
         }
     }
 
-    /** The request is sent with the first {@link Stream#next}. */
+    /** The request is sent with the first {@link Stream#nextPiece}. */
     Stream stream(String method, String token, byte[] request) {
         return new Stream(streams.newCall(request(method, token, request)), STREAMED_BYTES_MAX);
     }
@@ -139,6 +146,8 @@ final class Grpc implements AutoCloseable {
         private final Call call;
         private final int bytesMax;
         private Optional<Response> response = Optional.empty();
+        /** Bytes of the current message that no piece has had. */
+        private long unread;
 
         private Stream(Call call, int bytesMax) {
             this.bytesMax = bytesMax;
@@ -146,7 +155,57 @@ final class Grpc implements AutoCloseable {
         }
 
         /** Waits for the next response; empty when the call has ended without an error. */
-        Optional<ProtoReader> next() throws IOException {
+        private Optional<ProtoReader> next() throws IOException {
+            if (!beginMessage()) {
+                return Optional.empty();
+            }
+            if (unread > bytesMax) {
+                throw new TooLargeException(bytesMax);
+            }
+            return Optional.of(new ProtoReader(body().readByteArray(unread)));
+        }
+
+        /** Waits for the next fields, so that a message of any size takes little memory; empty when the call has ended. */
+        Optional<Piece> nextPiece() throws IOException {
+            if (unread == 0 && !beginMessage()) {
+                return Optional.empty();
+            }
+            Buffer fields = new Buffer();
+            while (fields.size() < Math.min(unread, PIECE_BYTES)) {
+                long type = copyVarint(fields) & 7;
+                long value = copyVarint(fields);
+                long length = type == LENGTH_DELIMITED ? value : 0;
+                if ((type != VARINT && type != LENGTH_DELIMITED) || length < 0 || length > unread - fields.size()) {
+                    throw new IOException("a protobuf message is malformed");
+                }
+                if (length > bytesMax) {
+                    throw new TooLargeException(bytesMax);
+                }
+                body().readFully(fields, length);
+            }
+            unread -= fields.size();
+            return Optional.of(new Piece(new ProtoReader(fields.readByteArray()), unread == 0));
+        }
+
+        private long copyVarint(Buffer to) throws IOException {
+            long number = 0;
+            for (int shift = 0; shift < Long.SIZE; shift += 7) {
+                byte next = body().readByte();
+                to.writeByte(next);
+                number |= (long) (next & 0x7f) << shift;
+                if (next >= 0) {
+                    return number;
+                }
+            }
+            throw new IOException("a protobuf message is malformed");
+        }
+
+        private BufferedSource body() {
+            return response.orElseThrow().body().source();
+        }
+
+        /** Reads the length of the next message. Returns false when the call has ended without an error. */
+        private boolean beginMessage() throws IOException {
             if (response.isEmpty()) {
                 response = Optional.of(call.execute());
                 if (!response.get().header("content-type", "").startsWith("application/grpc")) {
@@ -155,19 +214,16 @@ final class Grpc implements AutoCloseable {
                             "HTTP status " + response.get().code() + ", and no gRPC");
                 }
             }
-            BufferedSource body = response.get().body().source();
+            BufferedSource body = body();
             if (body.exhausted()) {
                 // An error without messages has no trailers.
                 Headers headers = response.get().headers();
                 checkStatus(headers.get("grpc-status") == null ? response.get().trailers() : headers);
-                return Optional.empty();
+                return false;
             }
             body.skip(1); // The flag for compression, which the request has not offered.
-            long length = Integer.toUnsignedLong(body.readInt());
-            if (length > bytesMax) {
-                throw new TooLargeException(bytesMax);
-            }
-            return Optional.of(new ProtoReader(body.readByteArray(length)));
+            unread = Integer.toUnsignedLong(body.readInt());
+            return true;
         }
 
         private static void checkStatus(Headers trailers) throws IOException {

@@ -14,6 +14,7 @@ import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.protobuf.KeyspaceSetup;
 import dev.ashlar.common.protobuf.ProtoReader;
 
 import static dev.ashlar.common.protobuf.ProtoWriter.field;
@@ -66,6 +67,22 @@ final class KeyspaceTarget implements Target {
             throw Problem.of(response);
         }
         return status(response);
+    }
+
+    @Override
+    public Optional<KeyspaceSetup> setup() throws InterruptedException {
+        Answer response = stores.send(new Call("POST", path + "/copy?check=true", Map.of(), Optional.empty()));
+        if (response.status() == 400) {
+            return Optional.empty(); // The store does not know the parameter.
+        }
+        if (!response.ok()) {
+            throw Problem.of(response);
+        }
+        try {
+            return Optional.of(KeyspaceSetup.read(new ProtoReader(response.body())));
+        } catch (IOException malformed) {
+            throw notUnderstood(response);
+        }
     }
 
     @Override

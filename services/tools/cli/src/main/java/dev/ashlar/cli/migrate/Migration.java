@@ -27,14 +27,17 @@ import dev.ashlar.common.password.Passwords;
  *   <li>Close the empty keyspace, or continue the copy that it has.
  *   <li>Copy the keys and compare both sides, while the writers go on.
  *   <li>Follow the changes until the operator has stopped the writers.
- *   <li>Copy the last changes, the leases and the users. Open the keyspace if the source has not moved meanwhile.
+ *   <li>Copy the last changes, the leases and the users. Open the keyspace if no client has written meanwhile.
  * </ol>
  *
  * <p>Only the last step pauses the writers, and its duration does not depend on the number of keys.
  */
 public final class Migration implements AutoCloseable {
-    /** How long the source must stay at one revision before the cutover. That catches busy writers, not rare ones. */
+    /** How long the source must have no writes before the cutover. That catches busy writers, not rare ones. */
     private static final Duration QUIET = Duration.ofSeconds(1);
+
+    /** Limit for the revisions that an interrupted copy catches up with. etcd loads all their changes at once. */
+    static final long BACKLOG_MAX = 10_000;
 
     private static final long FOLLOW_MS = 100;
     private static final long LEASES_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
@@ -43,14 +46,14 @@ public final class Migration implements AutoCloseable {
             "To migrate again, use a new keyspace, or delete all keys, leases, users and roles of this one.";
 
     /** What a dry run has found at the source. */
-    public record Plan(long revision, long keys, long bytes, int leases, int users, int roles) {}
+    public record Plan(long revision, long keys, long bytes, int leases, int users, int roles, Readiness readiness) {}
 
     /**
      * A keyspace that is open at a revision of the source.
      *
      * @param pause from the operator's confirmation to the opening; empty if an earlier run has opened the keyspace
      */
-    public record Result(long revision, Optional<Duration> pause) {}
+    public record Result(long revision, Optional<Duration> pause, Readiness readiness) {}
 
     private final Source source;
     private final Target target;
@@ -63,6 +66,8 @@ public final class Migration implements AutoCloseable {
     private Map<Long, Long> leases = Map.of();
 
     private boolean mayBeOpen;
+    /** The revision at which the latest attempt to cut over began. */
+    private long quietSince;
 
     Migration(Source source, Target target, Map<String, String> passwords, Terminal terminal, Duration quiet) {
         this.source = source;
@@ -102,7 +107,7 @@ public final class Migration implements AutoCloseable {
     public Plan dryRun() throws InterruptedException {
         Status status = checkedTarget(source.clusterId());
         if (status.state() == State.CUT_OVER) {
-            throw refused("the keyspace " + target.name() + " has been migrated from this etcd already. " + AGAIN);
+            throw refused("the keyspace " + target.name() + " holds a finished migration already. " + AGAIN);
         }
         Accounts accounts = checkedAccounts();
         noteUsers(accounts);
@@ -121,6 +126,7 @@ public final class Migration implements AutoCloseable {
             isLast = page.isLast();
         }
         progress.done();
+        Readiness readiness = checkReadiness(bytes);
         PartWriter.checkQuota(target, bytes, status.quotaBytes());
         return new Plan(
                 source.revision(),
@@ -128,7 +134,8 @@ public final class Migration implements AutoCloseable {
                 bytes,
                 checkedLeases().size(),
                 accounts.users().size(),
-                accounts.roles().size());
+                accounts.roles().size(),
+                readiness);
     }
 
     /** @param asks whether the operator confirms that the writers have stopped; otherwise they have stopped already */
@@ -136,18 +143,23 @@ public final class Migration implements AutoCloseable {
         long id = source.clusterId();
         Status status = checkedTarget(id);
         if (status.state() == State.CUT_OVER) {
-            return unmoved(new Result(status.progress().position().revision(), Optional.empty()));
+            return checkEarlierRun(status.progress().position().revision());
         }
         noteUsers(checkedAccounts());
         Target.Progress copy = beginOrContinue(id, status);
-        Result result;
+        Duration pause;
+        long revision;
         try (Copier copier = new Copier(source, target, copy)) {
             copier.copyKeys(progress("copy"));
             copier.compare(progress("compare"));
             readLeases();
-            result = asks
-                    ? cutOverWhenTold(id, copier)
-                    : cutOver(id, copier).orElseThrow(() -> refused(stillWritten(copier)));
+            if (asks) {
+                checkReadiness(0);
+                pause = cutOverWhenTold(id, copier);
+            } else {
+                pause = cutOver(id, copier).orElseThrow(() -> refused(stillWritten()));
+            }
+            revision = copier.revision();
         } catch (CliException | AshlarException failed) {
             err.println(
                     mayBeOpen
@@ -158,13 +170,44 @@ public final class Migration implements AutoCloseable {
                                     + " discard the copy");
             throw failed;
         }
-        return unmoved(result);
+        checkUnmoved(revision);
+        return new Result(revision, Optional.of(pause), checkReadiness(0));
     }
 
     // ---- Checks
 
+    /** Prints what clients will lack. {@code sourceBytes} is 0 once the keyspace has the data. */
+    private Readiness checkReadiness(long sourceBytes) throws InterruptedException {
+        Status status = target.status(0);
+        Readiness readiness = target.setup()
+                .map(setup -> Readiness.of(target.name(), setup, status, Math.max(sourceBytes, status.bytes())))
+                .orElse(Readiness.UNKNOWN);
+        if (readiness.needsToken()) {
+            err.println(
+                    "note: etcd's users and passwords have no effect in this cluster. Every client must send a token"
+                            + " as its password, or a certificate with the name of a token");
+        }
+        readiness.warnings().forEach(warning -> err.println("warning: " + warning));
+        return readiness;
+    }
+
+    private Result checkEarlierRun(long revision) throws InterruptedException {
+        boolean isConfirmed = SourceIdentity.confirmOpened(source, target, revision);
+        checkUnmoved(revision);
+        if (!isConfirmed) {
+            throw refused("etcd has no later write, but it may not be the one that was migrated: the keyspace "
+                    + target.name() + " has none of its keys left, or the stores run an older release that cannot"
+                    + " compare them. Nothing was changed. Check --from.");
+        }
+        return new Result(revision, Optional.empty(), checkReadiness(0));
+    }
+
     private Status checkedTarget(long id) throws InterruptedException {
         Status status = target.status(id);
+        if (target.setup().filter(setup -> setup.clusterId() == id).isPresent()) {
+            throw refused("--from is an address of this Ashlar cluster itself; nothing was changed. If you have started"
+                    + " an etcd there, its port was taken: start it on another one.");
+        }
         String name = "the keyspace " + target.name();
         if (status.state() == State.IN_USE) {
             throw refused(name + " has keys, leases or users, or is being restored; nothing was changed. Migrate into"
@@ -202,8 +245,9 @@ public final class Migration implements AutoCloseable {
                 .map(ValuePreview::printable)
                 .toList();
         if (!unknown.isEmpty()) {
-            err.println("note: etcd does not tell passwords. These users keep their roles, but have no password until"
-                    + " --passwords or `etcdctl user passwd` sets one: " + String.join(", ", unknown));
+            err.println(
+                    "note: etcd does not export password hashes. These users keep their roles, but have no password until"
+                            + " --passwords or `etcdctl user passwd` sets one: " + String.join(", ", unknown));
         }
     }
 
@@ -216,17 +260,22 @@ public final class Migration implements AutoCloseable {
         return ids;
     }
 
-    /** Fails if the source has changes that came after the cutover. */
-    private Result unmoved(Result result) throws InterruptedException {
-        err.println("the keyspace " + target.name() + " was opened at revision " + result.revision()
-                + "; checking that etcd has no later change");
+    /** Fails if a client has written to the source after the cutover. */
+    private void checkUnmoved(long revision) throws InterruptedException {
+        err.println("the keyspace " + target.name() + " was opened at revision " + revision
+                + "; checking that etcd has no later write");
         long now = source.revision();
-        if (now != result.revision()) {
-            throw refused("etcd has moved to revision " + now + " since the cutover, and the keyspace lacks those"
-                    + " changes. A client still writes there, or leases have expired. " + toList(result.revision())
-                    + " " + AGAIN);
+        if (!Expiries.explain(source, revision, now)) {
+            throw refused(
+                    "etcd has moved to revision " + now + " since the cutover, and the keyspace lacks those changes. "
+                            + (source.isCompacted(revision)
+                                    ? "etcd has compacted them, so they may be writes or just expired leases."
+                                    : "A client has written there. " + toList(revision))
+                            + " " + AGAIN);
         }
-        return result;
+        if (now > revision) {
+            err.println("note: leases have ended in etcd since the cutover, which needs no action");
+        }
     }
 
     private static String toList(long revision) {
@@ -236,13 +285,8 @@ public final class Migration implements AutoCloseable {
     // ---- The copy
 
     private Target.Progress beginOrContinue(long id, Status status) throws InterruptedException {
-        if (status.state() == State.COPYING) {
-            Target.Position position = status.progress().position();
-            if (position.revision() > source.revision() || Copier.canContinue(source, position)) {
-                err.println("continuing the copy at revision " + position.revision());
-                return status.progress();
-            }
-            err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
+        if (status.state() == State.COPYING && continues(status.progress().position())) {
+            return status.progress();
         }
         discard(target, status);
         if (status.state() == State.MISSING) {
@@ -254,6 +298,25 @@ public final class Migration implements AutoCloseable {
         }
         err.println("copying from revision " + begun.progress().base() + "; the writers can go on");
         return begun.progress();
+    }
+
+    /** Decides whether an interrupted copy continues or starts over, and says so. */
+    private boolean continues(Target.Position position) throws InterruptedException {
+        long backlog = source.revision() - position.revision();
+        // The copier refuses a source that is behind the copy.
+        if (backlog >= 0) {
+            if (!Copier.canContinue(source, position)) {
+                err.println("etcd has compacted the changes after revision " + position.revision() + "; starting over");
+                return false;
+            }
+            SourceIdentity.checkUnfinished(source, target, Copier.lastWhole(position));
+        }
+        if (backlog > BACKLOG_MAX) {
+            err.println("the copy is " + backlog + " revisions behind, which etcd would load at once; starting over");
+            return false;
+        }
+        err.println("continuing the copy at revision " + position.revision());
+        return true;
     }
 
     private void readLeases() throws InterruptedException {
@@ -271,18 +334,18 @@ public final class Migration implements AutoCloseable {
     // ---- The cutover
 
     /** A person may try again when the source has moved. A script gets the failure. */
-    private Result cutOverWhenTold(long id, Copier copier) throws InterruptedException {
+    private Duration cutOverWhenTold(long id, Copier copier) throws InterruptedException {
         Operator operator = new Operator(terminal);
         while (true) {
             copier.catchUp();
             err.println("ready: both sides are equal, and the copy follows etcd. Stop the writers now, then type `"
                     + Operator.WORD + "`");
             follow(copier, operator);
-            Optional<Result> result = cutOver(id, copier);
-            if (result.isPresent() || !terminal.interactive()) {
-                return result.orElseThrow(() -> refused(stillWritten(copier)));
+            Optional<Duration> pause = cutOver(id, copier);
+            if (pause.isPresent() || !terminal.interactive()) {
+                return pause.orElseThrow(() -> refused(stillWritten()));
             }
-            err.println(stillWritten(copier));
+            err.println(stillWritten());
         }
     }
 
@@ -307,18 +370,21 @@ public final class Migration implements AutoCloseable {
         }
     }
 
-    /** Opens the keyspace; empty if the source has moved first. */
-    private Optional<Result> cutOver(long id, Copier copier) throws InterruptedException {
+    /** Opens the keyspace, and returns how long that took; empty if a client has written first. */
+    private Optional<Duration> cutOver(long id, Copier copier) throws InterruptedException {
         long start = System.nanoTime();
         copier.catchUp();
-        Target.Position at = new Target.Position(copier.revision(), 0);
+        quietSince = copier.revision();
         Thread.sleep(quiet);
         // Leases and users change without a revision, so they are read as late as possible.
         readLeases();
         byte[] auth = checkedAccounts().encoded(hashes);
+        // After the leases were read: a key whose lease has ended before must not stay in the copy forever.
+        copier.catchUp();
+        Target.Position at = new Target.Position(copier.revision(), 0);
         target.clearLeases(id, at);
         copier.copyLeases(leases);
-        if (source.revision() != at.revision()) {
+        if (!Expiries.explain(source, quietSince, source.revision())) {
             return Optional.empty();
         }
         mayBeOpen = true;
@@ -327,12 +393,12 @@ public final class Migration implements AutoCloseable {
         if (status.state() != State.CUT_OVER || status.progress().position().revision() != copier.revision()) {
             throw PartWriter.overtaken(target);
         }
-        return Optional.of(new Result(copier.revision(), Optional.of(Duration.ofNanos(System.nanoTime() - start))));
+        return Optional.of(Duration.ofNanos(System.nanoTime() - start));
     }
 
-    private static String stillWritten(Copier copier) {
-        return "etcd has moved on from revision " + copier.revision() + ", so there was no cutover. A client still"
-                + " writes there, or a lease has expired. " + toList(copier.revision());
+    private String stillWritten() {
+        return "etcd has moved on from revision " + quietSince + ", so there was no cutover. A client still"
+                + " writes there. " + toList(quietSince);
     }
 
     private Progress progress(String what) {

@@ -4,14 +4,18 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Gatherers;
 
 /** The etcd that is copied. A call that fails for good throws a {@code CliException}. Not thread-safe. */
 interface Source extends AutoCloseable {
-    /** Keys in their order, and whether they are the last ones. */
+    /** Limit for the changes of one {@link #replacedBy}. */
+    int BATCH_MAX = 32;
+
+    /** Keys in their order, and whether they are the last ones. Only the last page can be empty. */
     record Page(List<KeyValue> keys, boolean isLast) {}
 
-    /** A put or a deletion, with the version that it replaced if the watch has asked for it. */
-    record Change(boolean isDeletion, KeyValue key, Optional<KeyValue> previous) {}
+    /** A put or a deletion. */
+    record Change(boolean isDeletion, KeyValue key) {}
 
     /** Changes in their order, and whether the last of their revisions is complete. */
     record Changes(List<Change> changes, boolean endsRevision) {}
@@ -39,7 +43,17 @@ interface Source extends AutoCloseable {
      */
     Optional<Page> keysAfter(byte[] last, long revision) throws InterruptedException;
 
-    Watch watch(long fromRevision, boolean withPrevious);
+    Watch watch(long fromRevision);
+
+    /**
+     * The versions that one of the {@link #batches} of changes has replaced; empty if they are compacted. A watch with {@code
+     * prev_kv} would make etcd load all values of a deleted range at once.
+     */
+    Optional<List<KeyValue>> replacedBy(List<Change> batch) throws InterruptedException;
+
+    static List<List<Change>> batches(List<Change> changes) {
+        return changes.stream().gather(Gatherers.windowFixed(BATCH_MAX)).toList();
+    }
 
     List<Long> leases() throws InterruptedException;
 

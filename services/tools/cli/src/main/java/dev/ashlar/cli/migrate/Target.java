@@ -2,6 +2,9 @@ package dev.ashlar.cli.migrate;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+
+import dev.ashlar.common.protobuf.KeyspaceSetup;
 
 /**
  * The keyspace that receives the copy. The types are those of {@code CopyStep} and {@code CopyStatus} in state.proto. A call that
@@ -50,6 +53,9 @@ interface Target {
     String name();
 
     Status status(long source) throws InterruptedException;
+
+    /** Empty if the store runs release 0.2.0. */
+    Optional<KeyspaceSetup> setup() throws InterruptedException;
 
     /** Creates the keyspace without limits. */
     void create() throws InterruptedException;

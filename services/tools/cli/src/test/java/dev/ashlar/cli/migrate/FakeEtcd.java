@@ -7,11 +7,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** An etcd in memory, with pages of three keys and fragments of two changes. */
+/** An etcd in memory, with pages of three keys and pieces of two changes. */
 final class FakeEtcd implements Source {
     final NavigableMap<String, KeyValue> keys = new TreeMap<>();
     final Map<Long, Long> leases = new HashMap<>();
@@ -34,8 +35,11 @@ final class FakeEtcd implements Source {
 
     /** One revision that puts keys, and deletes those that are written with a minus sign. */
     void txn(String... names) {
+        txn(0, names);
+    }
+
+    private void txn(long lease, String... names) {
         long next = revision + 1;
-        Map<String, KeyValue> previous = Map.copyOf(keys);
         for (String name : names) {
             boolean deletes = name.startsWith("-");
             byte[] key = name.substring(deletes ? 1 : 0).getBytes(StandardCharsets.UTF_8);
@@ -51,11 +55,22 @@ final class FakeEtcd implements Source {
                             next,
                             before.map(KeyValue::version).orElse(0L) + 1,
                             ("value " + next).getBytes(StandardCharsets.UTF_8),
-                            0);
-            history.add(new Change(deletes, after, Optional.ofNullable(previous.get(nameOf(after)))));
+                            lease);
+            history.add(new Change(deletes, after));
             apply(history.getLast(), keys);
             revision = next;
         }
+    }
+
+    /** Grants a lease, and attaches the key {@code session<ID>} to it. */
+    void grant(long lease) {
+        leases.put(lease, 60L);
+        txn(lease, "session" + lease);
+    }
+
+    void expire(long lease) {
+        leases.remove(lease);
+        txn("-session" + lease);
     }
 
     static void apply(Change change, Map<String, KeyValue> keys) {
@@ -101,7 +116,7 @@ final class FakeEtcd implements Source {
     }
 
     @Override
-    public Watch watch(long from, boolean withPrevious) {
+    public Watch watch(long from) {
         return new Watch() {
             private int next = (int) history.stream()
                     .filter(change -> change.key().modRevision() < from)
@@ -116,10 +131,7 @@ final class FakeEtcd implements Source {
                 if (next == history.size()) {
                     throw new AssertionError("the copier waits for a change that does not come");
                 }
-                List<Change> changes = history.subList(next, Math.min(next + 2, history.size())).stream()
-                        .map(change ->
-                                withPrevious ? change : new Change(change.isDeletion(), change.key(), Optional.empty()))
-                        .toList();
+                List<Change> changes = List.copyOf(history.subList(next, Math.min(next + 2, history.size())));
                 next += changes.size();
                 return new Changes(
                         changes,
@@ -136,7 +148,18 @@ final class FakeEtcd implements Source {
     }
 
     @Override
+    public Optional<List<KeyValue>> replacedBy(List<Change> batch) {
+        return isCompacted(batch.getFirst().key().modRevision() - 1)
+                ? Optional.empty()
+                : Optional.of(batch.stream()
+                        .map(change -> keysAt(change.key().modRevision() - 1).get(nameOf(change.key())))
+                        .filter(Objects::nonNull)
+                        .toList());
+    }
+
+    @Override
     public List<Long> leases() {
+        others.run();
         return List.copyOf(leases.keySet());
     }
 

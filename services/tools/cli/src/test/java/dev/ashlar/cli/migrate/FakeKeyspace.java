@@ -4,10 +4,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
+import dev.ashlar.common.protobuf.KeyspaceSetup;
 
 import static dev.ashlar.cli.migrate.FakeEtcd.nameOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +21,7 @@ final class FakeKeyspace implements Target {
     State state = State.MISSING;
     long ownRevision = 1;
     long quotaBytes;
+    KeyspaceSetup setup = new KeyspaceSetup(99, true, "http://team-a.ashlar.svc:2379", "", false, false, 1 << 30, true);
     /** After so many more writes, one is applied and its response is lost for good. */
     int writesLeft = -1;
 
@@ -34,6 +37,11 @@ final class FakeKeyspace implements Target {
     public Status status(long source) {
         long bytes = keys.values().stream().mapToLong(KeyValue::bytes).sum();
         return new Status(state, progress, ownRevision, bytes, quotaBytes);
+    }
+
+    @Override
+    public Optional<KeyspaceSetup> setup() {
+        return Optional.of(setup);
     }
 
     @Override
@@ -101,6 +109,7 @@ final class FakeKeyspace implements Target {
         assertThat(leases).hasSize(leaseCount);
         assertThat(at).isEqualTo(progress.position());
         state = State.CUT_OVER;
+        ownRevision = at.revision();
         if (writesLeft-- == 0) {
             throw new CliException(ExitCode.UNREACHABLE, "interrupted");
         }

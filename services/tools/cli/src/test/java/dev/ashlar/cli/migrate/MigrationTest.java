@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -16,17 +17,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.cli.migrate.Target.State;
+import dev.ashlar.common.protobuf.KeyspaceSetup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class MigrationTest {
-    private final FakeEtcd etcd = new FakeEtcd();
+    private FakeEtcd etcd = new FakeEtcd();
     private final FakeKeyspace keyspace = new FakeKeyspace();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private Map<String, String> passwords = Map.of();
@@ -187,6 +190,126 @@ class MigrationTest {
         etcd.txn("late");
 
         assertThatThrownBy(this::migrate).hasMessageContaining("--rev " + (revision + 1));
+    }
+
+    @Test
+    void leasesMayExpireAtEveryStepAndNoKeyOutlivesItsLease() throws InterruptedException {
+        LongStream.rangeClosed(1, 400).forEach(etcd::grant);
+        long[] next = {400};
+        etcd.others = () -> etcd.expire(next[0]--);
+
+        Migration.Result result = migrate();
+
+        assertThat(etcd.revision).isGreaterThan(result.revision());
+        assertThat(keyspace.keys.tailMap("session").values())
+                .isNotEmpty()
+                .allMatch(key -> keyspace.leases.containsKey(key.lease()));
+        assertThat(migrate().revision()).isEqualTo(result.revision());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"k10", "-k10", "-session3"})
+    void aWriteAmongExpiriesIsFound(String write) throws InterruptedException {
+        LongStream.rangeClosed(1, 4).forEach(etcd::grant);
+        migrate();
+
+        etcd.expire(1);
+        etcd.expire(2);
+        etcd.txn(write);
+        etcd.expire(4);
+
+        assertThatThrownBy(this::migrate).hasMessageContaining("A client has written there");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"other", "k29 more", "-none"})
+    void anEtcdWithTheSameIdAndAnotherLastRevisionIsNotTheMigratedOne(String last) throws InterruptedException {
+        migrate();
+
+        etcd = new FakeEtcd();
+        IntStream.range(10, 29).forEach(key -> etcd.txn("k" + key));
+        etcd.txn(last.split(" ", -1));
+
+        assertThatThrownBy(this::migrate).hasMessageContaining("is not a copy of this etcd");
+    }
+
+    @Test
+    void anotherEtcdWithTheSameIdLeavesAnUnfinishedCopyAlone() {
+        copyOnly();
+        int writes = keyspace.writes;
+
+        etcd = new FakeEtcd();
+        IntStream.range(0, 30).forEach(key -> etcd.txn("other" + key));
+
+        assertThatThrownBy(this::migrate).hasMessageContaining("is not a copy of this etcd");
+        assertThat(keyspace.writes).isEqualTo(writes);
+    }
+
+    @Test
+    void theSourceIsRecognizedWhileTheKeyspaceHasOneOfItsKeys() throws InterruptedException {
+        migrate();
+        keyspace.ownRevision = 50;
+        keyspace.keys.clear();
+        keyspace.keys.put("new", new KeyValue("new".getBytes(UTF_8), 49, 49, 1, new byte[0], 0));
+        keyspace.keys.put("k10", new KeyValue("k10".getBytes(UTF_8), 2, 50, 2, new byte[0], 0));
+        assertThat(migrate().pause()).isEmpty();
+
+        keyspace.keys.remove("k10");
+
+        assertThatThrownBy(this::migrate).hasMessageContaining("may not be the one that was migrated");
+    }
+
+    @Test
+    void theClusterItselfIsNoSource() {
+        etcd.id = keyspace.setup.clusterId();
+
+        assertRefused("this Ashlar cluster itself");
+        assertThat(keyspace.state).isEqualTo(State.MISSING);
+    }
+
+    @Test
+    void aCopyThatIsFarBehindStartsOver() throws InterruptedException {
+        copyOnly();
+        LongStream.rangeClosed(0, Migration.BACKLOG_MAX).forEach(write -> etcd.txn("k10"));
+
+        assertMigrated(migrate());
+        assertThat(keyspace.progress.base()).isEqualTo(etcd.revision);
+    }
+
+    @Test
+    void whatClientsWillLackIsListedByTheDryRunAndBeforeTheWritersStop() throws InterruptedException {
+        keyspace.setup = new KeyspaceSetup(99, true, "", "team-a.ashlar.svc", true, false, 10, false);
+        String[] remedies = {
+            "components/etcd",
+            "has no Service",
+            "CLIENT:write@team-a",
+            "QUOTA=256MiB",
+            "Grow the volumes",
+            "RETENTION=1h"
+        };
+
+        migration("", false).dryRun();
+        assertThat(err.toString(UTF_8)).contains(remedies);
+        err.reset();
+        Migration.Result result = migration("cutover\n", false).run(true);
+
+        assertThat(err.toString(UTF_8).split("ready:", 2)[0]).contains(remedies);
+        assertThat(result.readiness().nextStep()).startsWith("Resolve the warnings");
+    }
+
+    @Test
+    void aPreparedKeyspaceGetsNoWarningAndItsEndpointIsNamed() throws InterruptedException {
+        keyspace.quotaBytes = 300;
+        assertThat(migration("", false).dryRun().readiness().warnings())
+                .singleElement()
+                .asString()
+                .contains("half of the quota");
+        keyspace.quotaBytes = 1 << 20;
+
+        Readiness readiness = migrate().readiness();
+
+        assertThat(readiness.warnings()).isEmpty();
+        assertThat(readiness.nextStep()).isEqualTo("Point the clients at http://team-a.ashlar.svc:2379");
     }
 
     static Stream<Arguments> differences() {

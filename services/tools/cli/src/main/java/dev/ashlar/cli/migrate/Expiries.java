@@ -1,0 +1,58 @@
+package dev.ashlar.cli.migrate;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+
+import dev.ashlar.common.Limits;
+
+/**
+ * Tells the changes that etcd makes by itself from the writes of clients. An expiry is the deletion of a key whose lease has
+ * ended. A copy may miss it: the lease ends in the keyspace too, since nobody renews it.
+ */
+final class Expiries {
+    private Expiries() {}
+
+    /** Whether all changes after revision {@code from} up to {@code to} are known to be expiries. */
+    static boolean explain(Source source, long from, long to) throws InterruptedException {
+        if (from == to) {
+            return true;
+        }
+        // Each lease ends in one revision.
+        if (to < from || to - from > Limits.LEASES_MAX || source.isCompacted(from)) {
+            return false;
+        }
+        Set<Long> running = Set.copyOf(source.leases());
+        try (Source.Watch watch = source.watch(from + 1)) {
+            while (true) {
+                Source.Changes received = watch.next();
+                List<Source.Change> changes = received.changes().stream()
+                        .filter(change -> change.key().modRevision() <= to)
+                        .toList();
+                if (!changes.stream().allMatch(Source.Change::isDeletion)
+                        || !hadEndedLeases(source, changes, running)) {
+                    return false;
+                }
+                long reached = received.changes().getLast().key().modRevision();
+                if (reached > to || (reached == to && received.endsRevision())) {
+                    return true;
+                }
+            }
+        } catch (IOException broken) {
+            throw Copier.unreadable(broken);
+        }
+    }
+
+    private static boolean hadEndedLeases(Source source, List<Source.Change> deletions, Set<Long> running)
+            throws InterruptedException {
+        for (List<Source.Change> batch : Source.batches(deletions)) {
+            long expired = source.replacedBy(batch).orElse(List.of()).stream()
+                    .filter(key -> key.lease() != 0 && !running.contains(key.lease()))
+                    .count();
+            if (expired < batch.size()) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.ashlar.cli.migrate;
+
+import java.util.Arrays;
+
+/**
+ * The limit and the end of the next range request, which together bound its cost for etcd. Not thread-safe.
+ *
+ * <ul>
+ *   <li>etcd limits a response by keys alone, and builds all of it in memory. Large values may follow small ones, so only
+ *       {@link #KEYS_MAX} bounds the size.
+ *   <li>etcd counts all keys of a range, whatever the limit. Small pages over all remaining keys would be quadratic work, so
+ *       the range ends with a prefix of the last key.
+ * </ul>
+ */
+final class PageBounds {
+    /** 192 MiB at etcd's default limit for a value. */
+    static final int KEYS_MAX = 128;
+
+    private static final long BYTES_GOAL = 4 << 20;
+    private static final long COUNTED_GOAL = 4_096;
+
+    private int keys = 8;
+    private int prefixLength;
+
+    int limit() {
+        return keys;
+    }
+
+    /** The {@code range_end} of the page after a key. */
+    byte[] end(byte[] last) {
+        prefixLength = Math.min(prefixLength, last.length);
+        for (int length = prefixLength; length > 0; length--) {
+            if (last[length - 1] != (byte) 0xff) {
+                byte[] end = Arrays.copyOf(last, length);
+                end[length - 1]++;
+                return end;
+            }
+        }
+        return new byte[] {0};
+    }
+
+    /** Adapts to a page that has reached its limit, in a range of {@code counted} keys. */
+    void wasFull(long bytes, long counted) {
+        keys = Math.clamp(BYTES_GOAL * keys / Math.max(1, bytes), 1, Math.min(2 * keys, KEYS_MAX));
+        if (counted > COUNTED_GOAL) {
+            prefixLength++;
+        }
+    }
+
+    /** Extends a range that has no more keys. Returns false if it had no end, so that all keys have been read. */
+    boolean widen() {
+        boolean hadEnd = prefixLength > 0;
+        prefixLength = Math.max(0, prefixLength - 1);
+        return hadEnd;
+    }
+
+    /** Lowers the limit after a failure. Returns false if it was one key already. */
+    boolean shrink() {
+        boolean wasLarger = keys > 1;
+        keys = Math.max(1, keys / 8);
+        return wasLarger;
+    }
+}

@@ -1,0 +1,98 @@
+package dev.ashlar.cli.migrate;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import dev.ashlar.cli.output.Size;
+import dev.ashlar.common.protobuf.KeyspaceSetup;
+
+/**
+ * Whether etcd's clients will be able to use a keyspace.
+ *
+ * @param endpoint empty if etcd's API is off, or if the store does not report it
+ * @param canConnect whether clients have a port, an address and a credential
+ * @param warnings what is missing, each with its remedy
+ */
+public record Readiness(Optional<String> endpoint, boolean canConnect, boolean needsToken, List<String> warnings) {
+    static final Readiness UNKNOWN = new Readiness(
+            Optional.empty(),
+            false,
+            false,
+            List.of("the store runs an older release, so etcd's port, the address, tokens, disk space and compaction"
+                    + " are not checked, nor that the source is another cluster. Upgrade the stores."));
+
+    private static final long SUGGESTED_QUOTA_MIB_MIN = 256;
+
+    /** @param bytes size of the data, of which the keyspace may have a part already */
+    static Readiness of(String keyspace, KeyspaceSetup setup, Target.Status status, long bytes) {
+        List<String> warnings = connection(keyspace, setup);
+        boolean canConnect = warnings.isEmpty();
+        boolean isDefault = keyspace.equals("default");
+        boolean isDeclared = setup.isOnKubernetes() && !isDefault;
+
+        String quota = Math.max(SUGGESTED_QUOTA_MIB_MIN, 4 * (bytes >> 20)) + "MiB";
+        String setQuota = isDeclared
+                ? declare(keyspace + " QUOTA=" + quota)
+                : "Run `ashlar keyspace create " + keyspace + " --quota " + quota + "`.";
+        if (status.quotaBytes() == 0 && !isDefault) {
+            warnings.add("the keyspace has no quota, so it can fill the disk that all keyspaces share. " + setQuota);
+        } else if (status.quotaBytes() > 0 && 2 * bytes > status.quotaBytes()) {
+            warnings.add("the data (" + Size.of(bytes) + ") takes more than half of the quota ("
+                    + Size.of(status.quotaBytes()) + "), which must also hold the history. " + setQuota);
+        }
+        // RocksDB needs room for a second copy while it compacts.
+        long neededBytes = 2 * bytes - Math.min(bytes, status.bytes());
+        if (setup.spareBytes() < neededBytes) {
+            warnings.add("a store has " + Size.of(setup.spareBytes()) + " of disk space to spare and needs "
+                    + Size.of(neededBytes) + "; full disks stop the writes of all keyspaces. Grow the volumes of all"
+                    + " stores: see docs/operations/install.md#disks.");
+        }
+        if (!setup.isCompacted()) {
+            warnings.add("the keyspace has no automatic compaction, so its history grows unless a client compacts it,"
+                    + " as Kubernetes does. "
+                    + (isDeclared
+                            ? declare(keyspace + " RETENTION=1h")
+                            : "Start the stores with ASHLAR_KEYSPACE_RETENTION=1h."));
+        }
+        return new Readiness(
+                Optional.of(setup.endpoint()).filter(url -> !url.isEmpty()),
+                canConnect,
+                setup.needsToken(),
+                List.copyOf(warnings));
+    }
+
+    private static List<String> connection(String keyspace, KeyspaceSetup setup) {
+        List<String> warnings = new ArrayList<>();
+        if (setup.endpoint().isEmpty()) {
+            warnings.add("etcd's API is off, so no client of etcd can connect. "
+                    + (setup.isOnKubernetes()
+                            ? "Add components/etcd to the stores' overlay and push (Helm: --set etcd.enabled=true)."
+                                    + " The stores restart one by one."
+                            : "Restart the stores with a free port in ASHLAR_ETCD_PORT, or run `ashlar dev --etcd`."));
+        }
+        if (!setup.unknownHost().isEmpty()) {
+            warnings.add("clients select the keyspace by the host name " + setup.unknownHost()
+                    + (setup.isOnKubernetes() && !keyspace.equals("default")
+                            ? ", which has no Service. Add components/keyspaces to the stores' overlay. "
+                                    + declare(keyspace)
+                            : ". Make sure that it resolves to the stores, by DNS or the clients' /etc/hosts."));
+        }
+        if (setup.needsToken() && !setup.hasToken()) {
+            warnings.add("the cluster requires tokens, and only administrators have one for this keyspace. Run"
+                    + " `gitops/components/auth/make-tokens secret CLIENT:write@" + keyspace
+                    + (setup.isOnKubernetes() ? " | sh`" : "`") + " for each client.");
+        }
+        return warnings;
+    }
+
+    private static String declare(String arguments) {
+        return "Run `make keyspace NAME=" + arguments + "` and push (Helm: etcd.keyspaces).";
+    }
+
+    /** The instruction that ends a migration. */
+    public String nextStep() {
+        return (canConnect ? "Point" : "Resolve the warnings above, then point") + " the clients"
+                + (needsToken ? ", with their tokens," : "") + " at " + endpoint.orElse("the keyspace");
+    }
+}
