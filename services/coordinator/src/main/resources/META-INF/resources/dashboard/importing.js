@@ -63,9 +63,22 @@ async function importFile(file, status, done) {
     `${count(created + replaced, 'key')} written from ${file.name}${failures.length ? `, ${count(failures.length, 'line')} failed` : ''}.`,
     replaced ? `${count(replaced, 'earlier value')} replaced.` : '',
     leased ? `${count(leased, 'key')} under a lease of etcd left out.` : '',
+    repeatedKeys(lines),
   ].filter(Boolean).join(' ');
   done(result + stopped, Boolean(failures.length || stopped));
   if (failures.length) await question(result, [reasons(failures)], [['', 'Close']]);
+}
+
+/** A warning that names the lines whose key an earlier line has too; empty without any. */
+function repeatedKeys(lines) {
+  const seen = new Set();
+  const places = [];
+  for (const { place, key } of lines) {
+    if (seen.has(key)) places.push(place);
+    seen.add(key);
+  }
+  const more = places.length > LINES_SHOWN ? ', …' : '';
+  return places.length ? `${count(places.length, 'key')} repeated (line ${places.slice(0, LINES_SHOWN).join(', ')}${more}).` : '';
 }
 
 /**
@@ -80,7 +93,7 @@ function items(text) {
     const place = `${i + 1}`;
     const reason = fault(item);
     if (reason) wrong.push([place, `${item?.key ?? ''}`, reason]);
-    else lines.push({ place, text: JSON.stringify({ op: 'put', ...item }) });
+    else lines.push({ place, key: item.key, text: JSON.stringify({ op: 'put', ...item }) });
   };
   if (text === null) return { lines, wrong: [['1', '', 'the file is not UTF-8 text']], leased };
   const whole = parsed(text);

@@ -109,6 +109,67 @@ class ImportFilesTest {
         assertThat(sent()).containsExactly("a.b=grüner", "c=€", "d=one, two", "e f=\"x\"");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '%', textBlock = """
+            a.env        | B=`secret`            | backticks
+            a.env        | B=secret\\¶ -Dc=d     | continue on the next line
+            a.env        | B=x/$secret           | not expanded
+            a.env        | B="x¶$(secret)"       | not expanded
+            a.env        | B=C:\\secret          | unquoted backslash
+            a.env        | B=x#secret            | Node begins a comment
+            a.env        | B=x #secret           | systemd keeps it
+            a.env        | B=~/secret            | a shell interprets
+            a.env        | B="C:\\new\\secret"   | backslash in double quotes
+            a.env        | B='secret\\'s'        | end the value there
+            a.env        | ;B=secret             | begins like a comment
+            a.env        | A=secret              | last value counts (line 2 after line 1)
+            a.properties | A:sec\\¶ ret          | last value counts (line 2 after line 1)
+            a.properties | B=${secret}           | Spring and Quarkus expand
+            a.properties | B='secret'            | quotes around
+            a.properties | B=secret # note       | begins no comment
+            a.properties | B=secret ¶            | blank at the end
+            a.properties | B=x\\secret           | Java does not keep
+            a.properties | #---¶B=secret         | document separator
+            """)
+    void syntaxWithSeveralMeaningsGetsAWarningWithItsLine(String name, String lines, String warning)
+            throws IOException {
+        Ran ran = ashlar(Files.writeString(directory.resolve(name), "A=1\n" + lines.replace('¶', '\n')), "--check");
+
+        assertThat(ran.exit()).isZero();
+        assertThat(ran.err()).contains(warning, "(line 2").doesNotContain("secret");
+    }
+
+    @Test
+    void plainFilesGetNoWarning() throws IOException {
+        files(
+                "a.env",
+                "A=1\nB='$x `y` #\\z' # note\nC=\"it's #1\"\n",
+                "a.properties",
+                "a=C\\:\\\\x\\\\\n#\\\nb=1\\\n 2\n");
+        accepts(3);
+        accepts(2);
+
+        assertThat(ashlar(directory.resolve("a.env")).err()).isEmpty();
+        assertThat(ashlar(directory.resolve("a.properties")).err()).isEmpty();
+        assertThat(sent()).endsWith("a=C:\\x\\", "b=12");
+    }
+
+    @Test
+    void theLastAssignmentAlsoCountsWhenKeysAreOnlyCreated() throws IOException {
+        accepts(1);
+
+        ashlar(Files.writeString(directory.resolve("a.env"), "A=1\nA=2\n"), "--if-absent");
+
+        assertThat(sent()).containsExactly("A=2");
+    }
+
+    @Test
+    void aRepeatedKeyOfAnExportIsNamed() throws IOException {
+        files("a.jsonl", "{\"key\":\"%s\",\"text\":\"1\"}\n".repeat(3).formatted("b", "a", "b"));
+
+        assertThat(ashlar(directory.resolve("a.jsonl"), "--check").err()).contains("1 key repeated", "(line 3)");
+    }
+
     @Test
     void textWithoutASeparatorIsNoPropertiesFile() throws IOException {
         Path file = Files.writeString(directory.resolve("app.properties"), "# see: the log\nnot found\n");

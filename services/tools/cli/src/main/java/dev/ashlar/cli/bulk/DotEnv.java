@@ -1,19 +1,49 @@
 package dev.ashlar.cli.bulk;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .env} file with the syntax of Docker Compose, except that variables are not expanded. Messages never
- * quote a value, since these files hold secrets.
+ * Reads a {@code .env} file with the syntax of Docker Compose, except that variables are not expanded. Syntax that Node's
+ * dotenv, a shell or systemd reads differently gets a warning. Messages never quote a value,
+ * since these files hold secrets.
  */
 final class DotEnv {
     private static final Pattern ASSIGNMENT = Pattern.compile("\\h*+(?:export\\h++)?([^\\s\\h=#'\"]++)\\h*+=");
     private static final Pattern NOTHING = Pattern.compile("\\h*+(?:#.*)?", Pattern.DOTALL);
     private static final Pattern COMMENT = Pattern.compile("[ \\t]#");
 
+    private static final Ambiguity VARIABLE = new Ambiguity(
+            "\\$[\\w{($@*#?!-]", "with ${...} or $NAME in the value, which is stored as written and not expanded");
+    private static final Ambiguity BACKTICK = new Ambiguity(
+            "`", "with backticks, which are stored as written; Node takes them for quotes, and a shell for a command");
+    private static final List<Ambiguity> IN_NAME = List.of(new Ambiguity(
+            "^(;|//)|[+:?]$", "whose name begins like a comment or ends like an operator, and is stored as written"));
+    private static final List<Ambiguity> UNQUOTED = List.of(
+            VARIABLE,
+            BACKTICK,
+            new Ambiguity(
+                    "\\\\$",
+                    "with a backslash at the end, which is stored; shells and systemd continue on the next line instead"),
+            new Ambiguity("\\\\.", "with an unquoted backslash, which is stored; shells and systemd remove it"),
+            new Ambiguity("#", "with an unquoted #, which is stored; Node begins a comment there"),
+            new Ambiguity(
+                    "['\";&|<>]|(^|:)~",
+                    "with inner quotes or one of ;&|<>~, which are stored; a shell interprets them"));
+    private static final List<Ambiguity> DOUBLE_QUOTED = List.of(
+            VARIABLE,
+            BACKTICK,
+            new Ambiguity(
+                    "\\\\",
+                    "with a backslash in double quotes, where \\n \\r \\t \\\" \\\\ \\$ are escapes; Node and shells know others"));
+    private static final List<Ambiguity> SINGLE_QUOTED = List.of(new Ambiguity(
+            "\\\\'", "with \\' in single quotes, which is stored as a quote; shells and systemd end the value there"));
+
     private final String[] lines;
+    private final Assignments assignments;
     private final Items items;
     /** Index of the current line. */
     private int at;
@@ -21,6 +51,7 @@ final class DotEnv {
     private DotEnv(String text, Items items) {
         this.lines = text.split("\n", -1);
         this.items = items;
+        this.assignments = new Assignments(items, new LinkedHashMap<>());
     }
 
     static void read(String text, Items items) throws IOException, InterruptedException {
@@ -32,10 +63,11 @@ final class DotEnv {
         if (!recognized && items.invalid() > 0) {
             throw ImportSource.unknownFormat();
         }
+        file.assignments.putAll();
     }
 
     /** Reads the entry that begins on the current line, and returns whether it is an assignment. */
-    private boolean entry() throws IOException, InterruptedException {
+    private boolean entry() throws IOException {
         String place = "line " + (at + 1);
         Matcher assignment = ASSIGNMENT.matcher(lines[at]);
         if (!assignment.lookingAt()) {
@@ -45,19 +77,28 @@ final class DotEnv {
             return false;
         }
         String key = assignment.group(1);
+        Ambiguity.report(IN_NAME, key, at + 1, items);
         String rest = lines[at].substring(assignment.end());
         String start = rest.stripLeading();
         if (start.startsWith("\"") || start.startsWith("'")) {
-            quoted(place, key, start.charAt(0), start.substring(1));
+            quoted(key, start.charAt(0), start.substring(1));
         } else {
             Matcher comment = COMMENT.matcher(rest);
-            put(place, key, (comment.find() ? rest.substring(0, comment.start()) : rest).strip(), true);
+            if (comment.find()) {
+                items.noteKey(place, "with a comment after an unquoted value, which is dropped; systemd keeps it");
+                rest = rest.substring(0, comment.start());
+            }
+            Ambiguity.report(UNQUOTED, rest.strip(), at + 1, items);
+            assignments.add(at + 1, key, rest.strip());
         }
         return true;
     }
 
     /** A quoted value may span lines. {@code first} is what follows the opening quote on its line. */
-    private void quoted(String place, String key, char quote, String first) throws IOException, InterruptedException {
+    private void quoted(String key, char quote, String first) throws IOException {
+        int firstLine = at + 1;
+        String place = "line " + firstLine;
+        StringBuilder written = new StringBuilder();
         StringBuilder value = new StringBuilder();
         for (String line = first; ; line = lines[at]) {
             for (int i = 0; i < line.length(); i++) {
@@ -69,7 +110,10 @@ final class DotEnv {
                 } else if (c != quote) {
                     value.append(c);
                 } else if (NOTHING.matcher(line.substring(i + 1)).matches()) {
-                    put(place, key, value.toString(), quote == '"');
+                    written.append(line, 0, i);
+                    Ambiguity.report(
+                            quote == '"' ? DOUBLE_QUOTED : SINGLE_QUOTED, written.toString(), firstLine, items);
+                    assignments.add(firstLine, key, value.toString());
                     return;
                 } else {
                     items.reject(
@@ -84,6 +128,7 @@ final class DotEnv {
                 throw new IOException("the quote that opens on " + place + " is never closed");
             }
             value.append('\n');
+            written.append(line).append('\n');
         }
     }
 
@@ -99,12 +144,5 @@ final class DotEnv {
             case '"', '\\', '$' -> c;
             default -> -1;
         };
-    }
-
-    private void put(String place, String key, String value, boolean shellWouldExpand) throws InterruptedException {
-        if (shellWouldExpand && value.contains("${")) {
-            items.noteKey("with ${...} in the value, which is stored as written and not expanded");
-        }
-        items.put(place, key, value);
     }
 }

@@ -3,9 +3,12 @@ package dev.ashlar.cli.bulk;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.ValuePreview;
@@ -17,13 +20,24 @@ import dev.ashlar.common.Limits;
  */
 public final class Items {
     private static final int ERRORS_MAX = 20;
+    private static final int PLACES_MAX = 20;
+    private static final int REMEMBERED_KEYS_MAX = 250_000;
+
+    /** The keys that one note is about. */
+    private static final class Noted {
+        private final List<String> firstPlaces = new ArrayList<>();
+        private long count;
+    }
 
     private final String prefix;
     private final boolean allowsTtl;
     private final ImportSource.Sink sink;
     private final List<String> errors = new ArrayList<>();
-    private final Map<String, Long> keyNotes = new LinkedHashMap<>();
+    private final Map<String, Noted> keyNotes = new LinkedHashMap<>();
     private final List<String> fileNotes = new ArrayList<>();
+    private final Set<UUID> keyHashes = new HashSet<>();
+    private String highestKey = "";
+    private boolean hasUncheckedKeys;
     private long valid;
     private long invalid;
 
@@ -46,10 +60,15 @@ public final class Items {
         return errors;
     }
 
-    /** What was left out or not kept. */
+    /** What was left out, not kept, or may be meant differently. */
     public List<String> notes() {
         List<String> notes = new ArrayList<>(fileNotes);
-        keyNotes.forEach((what, count) -> notes.add(Counted.of(count, "key") + " " + what));
+        keyNotes.forEach((what, noted) -> notes.add(Counted.of(noted.count, "key") + " " + what + " ("
+                + String.join(", ", noted.firstPlaces) + (noted.count > PLACES_MAX ? ", ...)" : ")")));
+        if (hasUncheckedKeys) {
+            notes.add("the input is not sorted, so only its first " + REMEMBERED_KEYS_MAX
+                    + " keys were checked for duplicates");
+        }
         return notes;
     }
 
@@ -90,7 +109,23 @@ public final class Items {
                 all.put("value", Base64.getEncoder().encodeToString(value));
             }
             valid++;
+            noteDuplicate(place, key);
             sink.accept(item);
+        }
+    }
+
+    private void noteDuplicate(String place, String key) {
+        UUID hash = UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8));
+        boolean isFull = keyHashes.size() == REMEMBERED_KEYS_MAX;
+        if (key.compareTo(highestKey) > 0) {
+            highestKey = key;
+        } else if (keyHashes.contains(hash)) {
+            noteKey(place, "repeated; the items of a key are applied in their order");
+        } else {
+            hasUncheckedKeys |= isFull;
+        }
+        if (!isFull) {
+            keyHashes.add(hash);
         }
     }
 
@@ -106,8 +141,11 @@ public final class Items {
     }
 
     /** Counts one key for a note, which is printed after "N keys". */
-    void noteKey(String what) {
-        keyNotes.merge(what, 1L, Long::sum);
+    void noteKey(String place, String what) {
+        Noted noted = keyNotes.computeIfAbsent(what, first -> new Noted());
+        if (++noted.count <= PLACES_MAX) {
+            noted.firstPlaces.add(place);
+        }
     }
 
     void note(String text) {

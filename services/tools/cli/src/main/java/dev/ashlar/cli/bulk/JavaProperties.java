@@ -2,8 +2,9 @@ package dev.ashlar.cli.bulk;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.util.List;
 import java.util.Properties;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,28 +15,64 @@ final class JavaProperties {
 
     private static final Pattern SEPARATOR = Pattern.compile("(?m)^(?![ \\t\\f]*[#!]).*[=:]");
 
+    private static final Pattern COMMENT = Pattern.compile("[ \\t\\f]*[#!]");
+    private static final Pattern NEXT_DOCUMENT = Pattern.compile("[#!]---\\s*");
+
+    private static final List<Ambiguity> IN_VALUE = List.of(
+            new Ambiguity(
+                    "^([\"']).*\\1\\z", "with quotes around the value, which are part of it in a .properties file"),
+            new Ambiguity(
+                    "\\$\\{", "with ${...} in the value, which is stored as written; Spring and Quarkus expand it"),
+            new Ambiguity("[ \\t]#", "with # in the value, which begins no comment there"),
+            new Ambiguity("[ \\t]\\z", "with a blank at the end of the value, which is part of it"));
+    private static final List<Ambiguity> IN_LINE = List.of(new Ambiguity(
+            "\\\\[^tnrfu\\s=:#!]|\\b[A-Z]:\\\\[tnrf]",
+            "with a backslash that Java does not keep; write a backslash as \\\\"));
+
     private JavaProperties() {}
 
     static void read(String text, Items items) throws IOException, InterruptedException {
-        Properties properties = new Properties();
-        try {
-            properties.load(new StringReader(text));
-        } catch (IllegalArgumentException malformed) {
-            Matcher bad = BAD_ESCAPE.matcher(text);
-            throw new IOException((bad.find() ? "line " + TextFile.lineAt(text, bad.end()) : "it")
-                    + " has \\u without four hexadecimal digits; write a backslash as \\\\");
+        Assignments assignments = new Assignments(items, new TreeMap<>());
+        String[] lines = text.split("\n", -1);
+        // The parser reports neither lines nor duplicates, so it gets one entry at a time.
+        for (int read = 0; read < lines.length; ) {
+            StringBuilder entry = new StringBuilder(lines[read++]);
+            int line = read;
+            if (NEXT_DOCUMENT.matcher(entry).matches()) {
+                items.noteKey("line " + line, "or more after a document separator of Spring; all documents are merged");
+            } else if (!entry.isEmpty() && !COMMENT.matcher(entry).lookingAt()) {
+                while (read < lines.length
+                        && withoutEscapedBackslashes(lines[read - 1]).endsWith("\\")) {
+                    entry.append('\n').append(lines[read++]);
+                }
+                Properties parsed = parse(entry.toString(), line);
+                for (String key : parsed.stringPropertyNames()) {
+                    Ambiguity.report(IN_LINE, withoutEscapedBackslashes(entry.toString()), line, items);
+                    Ambiguity.report(IN_VALUE, parsed.getProperty(key), line, items);
+                    assignments.add(line, key, parsed.getProperty(key));
+                }
+            }
         }
         // Java also takes a blank as the separator, so any text would pass, such as the error of a failed download.
-        if (!properties.isEmpty() && !SEPARATOR.matcher(text).find()) {
+        if (!assignments.isEmpty() && !SEPARATOR.matcher(text).find()) {
             throw new IOException("it is not a .properties file: no line has = or :");
         }
-        long number = 0;
-        for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-            String value = properties.getProperty(key);
-            if (value.length() > 1 && value.startsWith("\"") && value.endsWith("\"")) {
-                items.noteKey("with quotes around the value, which are part of it in a .properties file");
-            }
-            items.put("property " + ++number, key, value);
+        assignments.putAll();
+    }
+
+    private static String withoutEscapedBackslashes(String text) {
+        return text.replace("\\\\", "");
+    }
+
+    private static Properties parse(String entry, int line) throws IOException {
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader(entry + "\n\n"));
+        } catch (IllegalArgumentException malformed) {
+            Matcher bad = BAD_ESCAPE.matcher(entry);
+            throw new IOException("line " + (bad.find() ? line - 1 + TextFile.lineAt(entry, bad.end()) : line)
+                    + " has \\u without four hexadecimal digits; write a backslash as \\\\");
         }
+        return properties;
     }
 }

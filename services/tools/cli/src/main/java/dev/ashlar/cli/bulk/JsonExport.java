@@ -73,6 +73,9 @@ final class JsonExport {
         if (documents.form() == Documents.Form.ETCD) {
             etcd(item);
         } else if (item.has("Key") && item.has("Flags")) {
+            if (!item.path("Session").asText().isEmpty()) {
+                items.noteKey(documents.place(), "locked by a session of Consul, which is not kept: the key stays");
+            }
             consul(item.path("Key"), item.path("Value"), item.path("Flags"), item.path("Namespace"));
         } else if (item.has("flags") && !item.has("op")) {
             consul(item.path("key"), item.path("value"), item.path("flags"), item.path("namespace"));
@@ -85,7 +88,9 @@ final class JsonExport {
         hasValues |= item.has("value");
         // Registrations and leaderships, which would never expire here.
         if (!item.path("lease").asText("0").equals("0")) {
-            items.noteKey("under a lease of etcd left out: the programs that own them must write them again");
+            items.noteKey(
+                    documents.place(),
+                    "under a lease of etcd left out: the programs that own them must write them again");
             return;
         }
         byte[] name = base64("", "key", item.path("key"));
@@ -103,10 +108,12 @@ final class JsonExport {
             throws InterruptedException {
         hasValues |= value.isText();
         if (!flags.asText("0").equals("0")) {
-            items.noteKey("with flags of Consul, which are not kept");
+            items.noteKey(documents.place(), "with flags of Consul, which are not kept");
         }
         if (!namespace.asText().isEmpty() && !namespace.asText().equals("default")) {
-            items.noteKey("in a namespace of Consul, which is not kept: import each namespace with its own --prefix");
+            items.noteKey(
+                    documents.place(),
+                    "in a namespace of Consul, which is not kept: import each namespace with its own --prefix");
         }
         put(key.asText(), value);
     }

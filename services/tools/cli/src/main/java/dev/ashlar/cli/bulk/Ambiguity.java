@@ -1,0 +1,23 @@
+package dev.ashlar.cli.bulk;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * A piece of syntax whose meaning depends on the program that reads the file.
+ *
+ * @param note for {@link Items#noteKey}
+ */
+record Ambiguity(Pattern syntax, String note) {
+    Ambiguity(String syntax, String note) {
+        this(Pattern.compile(syntax, Pattern.DOTALL), note);
+    }
+
+    static void report(List<Ambiguity> known, String text, int line, Items items) {
+        for (Ambiguity ambiguity : known) {
+            if (ambiguity.syntax.matcher(text).find()) {
+                items.noteKey("line " + line, ambiguity.note);
+            }
+        }
+    }
+}
