@@ -10,8 +10,8 @@ public final class EtcdSnapshot {
 
     /** What to do with such a file, as a message to the user. */
     public static final String ADVICE = "this is a snapshot of etcd, which only etcd can read. Unpack it with"
-            + " `etcdutl snapshot restore FILE --data-dir DIR`, run `etcd --data-dir DIR`, and copy that etcd with"
-            + " `ashlar migrate --from http://localhost:2379 --cutover` (docs/migrate-from-etcd.md)";
+            + " `etcdutl snapshot restore FILE --data-dir DIR`, start an etcd there on free ports, and copy it with"
+            + " `ashlar migrate --from URL --cutover` (docs/migrate-from-etcd.md)";
 
     private static final int MAGIC = 0xED0CDAED;
 

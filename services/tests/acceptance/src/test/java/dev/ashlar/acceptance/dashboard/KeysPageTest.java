@@ -204,6 +204,8 @@ class KeysPageTest extends Dashboard {
 
         choose("other.jsonl", "i => `{\"key\":\"import/${i}\",\"text\":\"newest\"}\n`", 3);
         browser.awaitText("3 keys written from other.jsonl. 3 earlier values replaced.");
+        choose("twice.jsonl", "i => `{\"key\":\"import/2\",\"text\":\"newest\"}\n`", 2);
+        browser.awaitText("1 key repeated (line 2).");
         choose("consul.json", "i => '[{\"key\":\"import/c\",\"flags\":0,\"value\":\"eA==\"}]'", 1);
         browser.awaitText("1 key written from consul.json.");
         choose("list.json", "i => '[{\"key\":\"import/2\",\"text\":\"newest\"}]'", 1);

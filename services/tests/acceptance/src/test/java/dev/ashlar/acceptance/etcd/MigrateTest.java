@@ -293,6 +293,49 @@ class MigrateTest {
         login("other", "new");
     }
 
+    @Test
+    @Order(4)
+    void aLargeDeletionArrivesAndAnEndedLeaseIsNoWrite() throws Exception {
+        try (StockEtcd stock = new StockEtcd(directory.resolve("etcd"), "migrate/deletion", "--max-txn-ops=1000")) {
+            Side etcd = new Side(stock);
+            for (int from = 0; from < 60_000; from += 1_000) {
+                String puts = IntStream.range(from, from + 1_000)
+                        .mapToObj(i -> "{'request_put':" + putOf(keyOf(i), "") + "}")
+                        .collect(Collectors.joining(","));
+                etcd.ok("kv/txn", "{'success':[" + puts + "]}");
+            }
+            etcd.ok("lease/grant", "{'ID':" + LEASE + ",'TTL':7200}");
+            etcd.ok("kv/put", "{'key':'" + base64("leased") + "','lease':" + LEASE + "}");
+
+            try (RunningMigration migration = new RunningMigration(directory, follower, stock, "-k", "emptied")) {
+                migration.awaitReady();
+                etcd.ok("kv/deleterange", "{'key':'" + base64("data/") + "','range_end':'" + base64("data0") + "'}");
+                assertThat(migration.cutOver()).as(migration.output()).isZero();
+                assertThat(migration.output()).endsWith("http://emptied.localhost:" + follower.etcdPort() + "\n");
+            }
+
+            assertSameKeys(etcd, keyspace("emptied"));
+            etcd.ok("lease/revoke", "{'ID':" + LEASE + "}");
+            assertThat(migrate(stock, "-k", "emptied").output()).contains("leases have ended", "An earlier run");
+        }
+    }
+
+    @Test
+    @Order(5)
+    void theClusterItselfIsNoSource() {
+        Ran ran = AshlarCli.run(
+                follower.ports().url(),
+                "migrate",
+                "--from",
+                "http://127.0.0.1:" + follower.etcdPort(),
+                "-k",
+                "itself",
+                "--cutover");
+
+        assertThat(ran.output()).contains("this Ashlar cluster itself");
+        assertThat(ran.exit()).isEqualTo(3);
+    }
+
     // ---- The source
 
     /** Returns the last revision. */
