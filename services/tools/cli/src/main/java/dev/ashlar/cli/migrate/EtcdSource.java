@@ -73,6 +73,12 @@ final class EtcdSource implements Source {
         return retried(() -> unlessCompacted(() -> header(revision)).isEmpty());
     }
 
+    @Override
+    public Optional<Long> keyCount(long revision) throws InterruptedException {
+        byte[] request = joined(field(1, ZERO), field(2, ZERO), number(4, revision), flag(9, true));
+        return retried(() -> unlessCompacted(() -> call("KV/Range", request).number(4)));
+    }
+
     /** The header of the cheapest range: the count of one key. */
     private ProtoReader header(long revision) throws IOException {
         ProtoReader header = call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))

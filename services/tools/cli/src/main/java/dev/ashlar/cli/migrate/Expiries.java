@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-import dev.ashlar.common.Limits;
-
 /**
  * Tells the changes that etcd makes by itself from the writes of clients. An expiry is the deletion of a key whose lease has
  * ended. A copy may miss it: the lease ends in the keyspace too, since nobody renews it.
@@ -18,8 +16,9 @@ final class Expiries {
         if (from == to) {
             return true;
         }
-        // Each lease ends in one revision.
-        if (to < from || to - from > Limits.LEASES_MAX || source.isCompacted(from)) {
+        // Each expiry removes a key. Counting finds most writers without a watch, for which etcd would load all their
+        // writes.
+        if (to < from || source.keyCount(from).orElse(0L) - source.keyCount(to).orElse(Long.MAX_VALUE) < to - from) {
             return false;
         }
         Set<Long> running = Set.copyOf(source.leases());

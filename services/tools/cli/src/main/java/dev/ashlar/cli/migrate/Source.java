@@ -36,6 +36,9 @@ interface Source extends AutoCloseable {
 
     boolean isCompacted(long revision) throws InterruptedException;
 
+    /** The number of keys at a revision; empty if that revision is compacted. */
+    Optional<Long> keyCount(long revision) throws InterruptedException;
+
     /**
      * A few mebibytes of keys as they were at a revision, or the newest for 0; empty if that revision is compacted.
      *

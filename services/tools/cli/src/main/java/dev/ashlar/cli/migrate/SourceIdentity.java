@@ -1,11 +1,12 @@
 package dev.ashlar.cli.migrate;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.NavigableMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -76,12 +77,12 @@ final class SourceIdentity {
     }
 
     private void compare(Source.Page page) throws InterruptedException {
-        NavigableMap<byte[], KeyValue> originals = new TreeMap<>(Arrays::compareUnsigned);
-        page.keys().forEach(key -> originals.put(key.key(), key));
+        Map<ByteBuffer, KeyValue> originals = new LinkedHashMap<>();
+        page.keys().forEach(key -> originals.put(ByteBuffer.wrap(key.key()), key));
         while (hasCopyIn(page)) {
             KeyValue copy = copies.remove();
             if (copy.createRevision() <= revision) {
-                compare(copy, Optional.ofNullable(originals.remove(copy.key())));
+                compare(copy, Optional.ofNullable(originals.remove(ByteBuffer.wrap(copy.key()))));
             }
         }
         missing = missing.or(() -> originals.values().stream().findFirst());

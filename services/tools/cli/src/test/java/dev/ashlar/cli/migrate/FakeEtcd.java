@@ -104,6 +104,13 @@ final class FakeEtcd implements Source {
     }
 
     @Override
+    public Optional<Long> keyCount(long at) {
+        return isCompacted(at)
+                ? Optional.empty()
+                : Optional.of((long) keysAt(at).size());
+    }
+
+    @Override
     public Optional<Page> keysAfter(byte[] last, long at) {
         others.run();
         pagesRead++;

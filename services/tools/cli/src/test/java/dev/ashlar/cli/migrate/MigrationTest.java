@@ -208,14 +208,14 @@ class MigrationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"k10", "-k10", "-session3"})
+    @ValueSource(strings = {"k10", "-k10", "-session3", "-session4 k10"})
     void aWriteAmongExpiriesIsFound(String write) throws InterruptedException {
         LongStream.rangeClosed(1, 4).forEach(etcd::grant);
         migrate();
 
         etcd.expire(1);
         etcd.expire(2);
-        etcd.txn(write);
+        etcd.txn(write.split(" ", -1));
         etcd.expire(4);
 
         assertThatThrownBy(this::migrate).hasMessageContaining("A client has written there");
