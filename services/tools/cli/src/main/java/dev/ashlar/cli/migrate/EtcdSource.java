@@ -37,6 +37,11 @@ final class EtcdSource implements Source {
     private static final byte[] ZERO = {0};
     private static final long RETRY_MS = 250;
 
+    /** A page joins responses until it reaches one of these sizes, since each page also costs requests to the stores. */
+    private static final int PAGE_BYTES = 2 << 20;
+
+    private static final int PAGE_KEYS = 4_096;
+
     private final SourceOptions options;
     private final Grpc grpc;
     private String token = "";
@@ -100,18 +105,21 @@ final class EtcdSource implements Source {
     }
 
     private Page page(byte[] last, long revision) throws IOException {
-        while (true) {
-            ProtoReader response = range(last, revision);
+        List<KeyValue> page = new ArrayList<>();
+        long pageBytes = 0;
+        while (pageBytes < PAGE_BYTES && page.size() < PAGE_KEYS) {
+            ProtoReader response = range(page.isEmpty() ? last : page.getLast().key(), revision);
             List<KeyValue> keys = keysIn(response);
+            long bytes = keys.stream().mapToLong(KeyValue::bytes).sum();
+            page.addAll(keys);
+            pageBytes += bytes;
             if (response.flag(3)) {
-                bounds.wasFull(keys.stream().mapToLong(KeyValue::bytes).sum(), response.number(4));
+                bounds.wasFull(bytes, response.number(4));
             } else if (!bounds.widen()) {
-                return new Page(keys, true);
-            }
-            if (!keys.isEmpty()) {
-                return new Page(keys, false);
+                return new Page(page, true);
             }
         }
+        return new Page(page, false);
     }
 
     private ProtoReader range(byte[] last, long revision) throws IOException {

@@ -84,6 +84,7 @@ final class Grpc implements AutoCloseable {
     Grpc(URI server, ClientTls tls, Duration timeout) {
         OkHttpClient.Builder client = new OkHttpClient.Builder()
                 .proxy(Proxy.NO_PROXY)
+                .socketFactory(new NoDelaySockets())
                 .followRedirects(false)
                 .connectTimeout(timeout)
                 .readTimeout(timeout)
