@@ -16,6 +16,7 @@ import dev.ashlar.access.token.Token;
 import dev.ashlar.common.disk.FreeSpace;
 import dev.ashlar.common.protobuf.KeyspaceSetup;
 import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.store.config.HistoryRetention;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.membership.ClusterMap;
 
@@ -30,14 +31,22 @@ class SetupCheck {
     private final Access access;
     private final ThisStore store;
     private final ClusterMap map;
+    private final DeclaredRetention retention;
 
     @Inject
-    SetupCheck(Vertx vertx, StoreConfig config, Access access, ThisStore store, ClusterMap map) {
+    SetupCheck(
+            Vertx vertx,
+            StoreConfig config,
+            Access access,
+            ThisStore store,
+            ClusterMap map,
+            DeclaredRetention retention) {
         this.vertx = vertx;
         this.config = config;
         this.access = access;
         this.store = store;
         this.map = map;
+        this.retention = retention;
     }
 
     Future<KeyspaceSetup> of(String keyspace) {
@@ -66,7 +75,7 @@ class SetupCheck {
                 access.isOn(),
                 !tokens.isEmpty(),
                 Math.max(0, FreeSpace.of(Path.of(config.dataDir())) - config.minFreeBytes()),
-                isDefault && map.shards() == 1);
+                (isDefault && map.shards() == 1) || !retention.of(keyspace).equals(HistoryRetention.ALL));
     }
 
     private static boolean resolves(String host) {
