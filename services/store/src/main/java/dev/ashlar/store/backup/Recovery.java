@@ -193,7 +193,7 @@ public final class Recovery {
                         "shard " + shard + ": the state of " + best.replica().nodeId() + " ends at index "
                                 + machine.appliedIndex() + ", but its log says that it went to " + furthest.index());
             }
-            try (KvView view = machine.view()) {
+            try (KvView view = machine.reader().view()) {
                 ShardSummary summary =
                         backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, true), out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()

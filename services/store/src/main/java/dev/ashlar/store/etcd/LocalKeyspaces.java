@@ -154,11 +154,6 @@ class LocalKeyspaces {
         });
     }
 
-    /** Numbers of the keyspaces that somebody listens to. */
-    Set<Integer> listenedTo() {
-        return listeners.keySet();
-    }
-
     /** Compacts the files of a keyspace. A store without a replica has none. On an event loop. */
     Future<Void> defragment(int number) {
         return replica()

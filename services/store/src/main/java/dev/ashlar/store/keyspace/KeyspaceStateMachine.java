@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
@@ -17,30 +16,24 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
-import dev.ashlar.etcd.proto.KeyspaceList;
-import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.DeletionSize;
 import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.KeyRead;
-import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Overlay;
-import dev.ashlar.etcd.state.ResponseSize;
 import dev.ashlar.etcd.state.RowKeys;
 import dev.ashlar.etcd.state.Table;
 import dev.ashlar.etcd.state.Versions;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.raft.state.RocksStateMachine;
-import dev.ashlar.raft.state.StateView;
 import dev.ashlar.raft.state.TurnBatch;
 
 /**
  * Part of a shard's state machine that has the keyspaces. The subclass passes their commands to {@link #applyToKeyspace},
  * and tells when rows were written or replaced. Readers see the changes when a turn was written.
  */
-public abstract class KeyspaceStateMachine extends RocksStateMachine implements KeyspaceReader {
+public abstract class KeyspaceStateMachine extends RocksStateMachine {
     private static final Logger LOG = Logger.getLogger(KeyspaceStateMachine.class);
 
     private static final List<String> KINDS = Stream.of(KeyspaceCommand.RequestCase.values())
@@ -51,12 +44,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private final Overlay turn;
 
     private final Turn rows = new Turn();
-    private final Table newest = new NewestRows(database());
+
     private final RowCache cache;
 
     private final VisibleKeyspaces visible = new VisibleKeyspaces();
     private final FreedSpace freed = new FreedSpace(number -> {
-        var unused = defragment(number);
+        var unused = reader().defragment(number);
     });
     private final EntryTimer timer = new EntryTimer(visible.applyTimes());
 
@@ -67,10 +60,6 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     private int stateInCache;
 
     private Optional<Keyspaces> keyspaces = Optional.empty();
-    private volatile Runnable listener;
-
-    /** Whether the rows may be newer than {@link #visible} tells. */
-    private volatile boolean isWriting;
 
     protected KeyspaceStateMachine(
             RocksResources resources, RowCache cache, Path directory, int firstVersion, int newestVersion) {
@@ -80,27 +69,23 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         this.turn = new Overlay(new WrittenRows(database(), cache, () -> stateInCache));
     }
 
+    /** The reader of the written state. */
+    public abstract KeyspaceStateReader reader();
+
+    protected final VisibleKeyspaces visibleKeyspaces() {
+        return visible;
+    }
+
     /** Must be called when all rows were replaced. */
     protected final void forgetRows() {
-        isWriting = true;
+        reader().beginWrite();
         turn.clear();
-
         stateInCache = cache.newState();
     }
 
     /** The rows as the applying thread sees and changes them. */
     protected final Table.Changing rows() {
         return rows;
-    }
-
-    /** The rows as they are written at each moment, for any thread. */
-    protected final Table newestRows() {
-        return newest;
-    }
-
-    /** The rows of a view, for any thread. */
-    protected final Table rowsOf(StateView view) {
-        return new ViewedRows(database(), view);
     }
 
     /** Sets the keyspaces that were loaded from {@link #rows}. */
@@ -163,8 +148,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
     /** Must be called before a turn is written. */
     protected final void keyspacesToBeWritten() {
         timer.beginWrite();
-
-        isWriting = true;
+        reader().beginWrite();
     }
 
     /** Must be called when a turn was written. */
@@ -174,59 +158,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine implements 
         keyspaces.ifPresent(all -> visible.written(all, changed, appliedIndex()));
         keyspaces.ifPresent(all -> freed.written(all, changed));
         changed.clear();
-        isWriting = false;
-        Runnable callback = listener;
-        if (callback != null) {
-            callback.run();
-        }
-    }
-
-    @Override
-    public final VisibleKeyspaces keyspaces() {
-        return visible;
-    }
-
-    @Override
-    public final void listenToKeyspaces(Runnable written) {
-        listener = written;
-    }
-
-    @Override
-    public final <T> T readKeyspace(int number, Read<T> read) throws IOException {
-        try (StateView view = openView()) {
-            return readKeyspace(view, number, read);
-        }
-    }
-
-    @Override
-    public final Applied readKey(int number, RangeRequest request) throws IOException {
-        // A view may have told a higher revision than the visible one, and no later answer may tell a lower one.
-        Optional<VisibleKeyspaces.Seen> seen =
-                isWriting ? Optional.empty() : visible.get(number).filter(VisibleKeyspaces.Seen::answers);
-        Optional<Applied> found =
-                seen.isEmpty() ? Optional.empty() : KeyRead.at(seen.get().revision(), newest, number, request);
-        return found.isPresent() ? found.get() : readKeyspace(number, keyspace -> keyspace.range(request));
-    }
-
-    @Override
-    public final long responseBytes(KeyspaceCommand command) throws IOException {
-        return ResponseSize.of(new BoundedRows(database()), command);
-    }
-
-    @Override
-    public final CompletableFuture<Void> defragment(int number) {
-        RowKeys keys = new RowKeys(number);
-        return database().compactions().request(keys.first(), keys.last());
-    }
-
-    /** Runs a read on a view of the shard. */
-    public final <T> T readKeyspace(StateView view, int number, Read<T> read) throws IOException {
-        return read.from(Keyspace.view(rowsOf(view), number));
-    }
-
-    /** Reads the list of the keyspaces on a view of the shard. */
-    public final KeyspaceList readKeyspaces(StateView view) throws IOException {
-        return Keyspaces.list(rowsOf(view));
+        reader().endWrite();
     }
 
     /** Rows as the applying thread changes them. */

@@ -2,31 +2,22 @@ package dev.ashlar.store.kv;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongConsumer;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.state.Applied;
 import dev.ashlar.etcd.state.DeletionSize;
-import dev.ashlar.etcd.state.Keyspace;
 import dev.ashlar.etcd.state.Keyspaces;
 import dev.ashlar.etcd.state.Retention;
-import dev.ashlar.etcd.state.Table;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
-import dev.ashlar.raft.state.StateChecksum;
-import dev.ashlar.raft.state.StateView;
 import dev.ashlar.store.keyspace.KeyspaceStateMachine;
 import dev.ashlar.store.keyspace.RowCache;
 
@@ -43,9 +34,9 @@ import dev.ashlar.store.keyspace.RowCache;
  *
  * <p>Everything depends on the log alone (S3). {@link ShardKeys} has the keys in the data format of the shard, and
  * {@link LockTable} the locks.
- * Readers see the changes when a turn, or several of them, have been written.
+ * {@link ShardReader} sees the changes when a turn, or several of them, have been written.
  */
-public final class KvStateMachine extends KeyspaceStateMachine implements KvReader {
+public final class KvStateMachine extends KeyspaceStateMachine {
     /** Version of the rows of a new state, which every release reads. */
     private static final int FIRST_VERSION = 1;
 
@@ -68,7 +59,8 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         }
     }
 
-    private final ShardCosts costs = new ShardCosts(this, DeletionSize.bytesMax());
+    private final ShardReader reader;
+    private final ShardCosts costs;
     private final OlderFormats older;
     private final Windows windows;
     private final IdempotencyWindow idempotency;
@@ -82,19 +74,13 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     private ShardKeys keys;
 
-    private volatile KeyTableStatus visibleKeyTable = KeyTableStatus.NONE;
-    private volatile long visibleRevision;
-    private volatile long visibleTimeMs;
-    private volatile long visibleHistoryFirst;
-    private volatile Runnable listener;
-    /** View at a {@link VerifyCommand}, until it is taken. */
-    private final AtomicReference<KvView> dueVerification = new AtomicReference<>();
-
     KvStateMachine(RocksResources resources, RowCache cache, OlderFormats older, Path directory, Windows windows)
             throws IOException {
         super(resources, cache, directory, FIRST_VERSION, KEY_TABLE_VERSION);
         this.older = older;
         this.windows = windows;
+        reader = new ShardReader(database(), visibleKeyspaces(), older, expiries);
+        costs = new ShardCosts(reader, DeletionSize.bytesMax());
         TurnTable rows = new TurnTable();
         idempotency = new IdempotencyWindow(rows, windows.answersMax(), windows.answerMs());
         history = new History(windows.history(), walk -> walkCold(walk::run));
@@ -110,6 +96,11 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
     public static KvStateMachine open(RocksResources resources, RowCache cache, OlderFormats older, Path directory)
             throws IOException {
         return new KvStateMachine(resources, cache, older, directory, Windows.DEFAULT);
+    }
+
+    @Override
+    public ShardReader reader() {
+        return reader;
     }
 
     @Override
@@ -169,7 +160,7 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
                 submission.took(endCommand(submission.envelope()));
                 tellAfterWrite(submission, () -> submission.applied(result));
             } else if (VerifyCommand.is(entry.commands().get(i))) {
-                viewAfterEntry(view -> keepForVerification(entry.index(), view));
+                viewAfterEntry(view -> reader.keepForVerification(entry.index(), view, counters));
             } else if (isForKeyspace(entry.commands().get(i))) {
                 applyToKeyspace(entry.commands().get(i), origin, this::advanceTime);
             } else {
@@ -191,17 +182,6 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         boolean isRange = command instanceof KvCommand.DeleteRange || command instanceof KvCommand.DeleteKeys;
         String kind = isRange ? "http_delete_range" : command instanceof KvCommand.Txn ? "http_txn" : "http_write";
         return timer().endCommand(envelope.keyspace().tenant(), kind);
-    }
-
-    /**
-     * Keeps a view for verification, unless the previous one has not been taken yet. So a verification that cannot keep
-     * up skips some views.
-     */
-    private void keepForVerification(long index, StateView view) {
-        KvView due = new KvView(this, view, index, counters.revision, counters.timeMs);
-        if (!dueVerification.compareAndSet(null, due)) {
-            due.close();
-        }
     }
 
     /** Advances the shard's time to a command's stamp, unless it is already later. */
@@ -308,18 +288,11 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
 
     @Override
     protected void afterWrite() {
-        visibleKeyTable = keys.status();
+        reader.written(keys.status());
         history.written();
         expiries.written();
         keyspacesWritten();
-        visibleTimeMs = counters.timeMs;
-        visibleHistoryFirst = counters.historyFirst;
-        boolean changed = visibleRevision != counters.revision;
-        visibleRevision = counters.revision;
-        Runnable callback = listener;
-        if (changed && callback != null) {
-            callback.run();
-        }
+        reader.written(counters);
     }
 
     /** Rows for the idempotency window and the locks, including the changes of this turn. */
@@ -345,200 +318,6 @@ public final class KvStateMachine extends KeyspaceStateMachine implements KvRead
         @Override
         public <T> T walk(byte[] low, byte[] high, Expiries.Visit<T> visit) throws IOException {
             return KvStateMachine.this.walk(low, high, false, visit::visit);
-        }
-    }
-
-    // ---- Reading
-
-    @Override
-    public KeyTableStatus keyTable() {
-        return visibleKeyTable;
-    }
-
-    @Override
-    public Optional<Item> get(String key) throws IOException {
-        KeyTableStatus status = visibleKeyTable;
-        try {
-            // Without a view, a miss in the old rows proves nothing: the key may just have moved.
-            Optional<Item> found = get(
-                    status.isComplete()
-                            ? new TableSource(newestRows(), status.row().orElseThrow())
-                            : older.keys(newestRows()),
-                    key);
-            // A key whose lease is gone may be in the middle of a revocation.
-            if (found.map(item -> item.expiresAtMs() != TableSource.ENDED_MS).orElse(status.isComplete())) {
-                return found;
-            }
-        } catch (TableSource.MissingValueException replaced) {
-            // A view has the value of the version that it has.
-        }
-        try (StateView view = openView()) {
-            return get(keysOf(view), key);
-        }
-    }
-
-    private static Optional<Item> get(KeySource keys, String key) throws IOException {
-        Optional<StoredKey> found = keys.get(Keys.bytes(key));
-        return found.isEmpty() ? Optional.empty() : Optional.of(found.get().item(key, keys.endMs(found.get())));
-    }
-
-    /** The keys of a view, in the data format that it has. */
-    KeySource keysOf(StateView view) throws IOException {
-        Table rows = rowsOf(view);
-        Optional<KeyTableRow> row = ShardKeys.keyTable(rows);
-        if (row.isEmpty()) {
-            return older.keys(rows);
-        }
-        KeySource moved = new TableSource(rows, row.get());
-        KeySource all = row.get().getMigrating() ? older.keys(rows, row.get(), moved) : moved;
-        KeyspaceCounters table = Keyspace.counters(rows, row.get().getKeyspace());
-        return table.hasRevocation()
-                ? new WithoutLease(all, table.getRevocation().getLease())
-                : all;
-    }
-
-    /** The keys of a view for a client. Throws an {@link ApiException} while a restore has closed them. */
-    private KeySource openKeysOf(StateView view) throws IOException {
-        if (isClosed(view)) {
-            throw KeyTableStatus.closedError();
-        }
-        return keysOf(view);
-    }
-
-    boolean isClosed(StateView view) throws IOException {
-        return ShardKeys.keyTable(rowsOf(view)).filter(KeyTableRow::getClosed).isPresent();
-    }
-
-    @Override
-    public Optional<LockHolder> lockHolder(String name, long nowMs) throws IOException {
-        // The time is read first: with a newer time than the row, a lock that is being prolonged would seem free.
-        long timeMs = visibleTimeMs;
-        Optional<byte[]> row = readWritten(Rows.key(Rows.LOCK, name));
-        return row.isEmpty() ? Optional.empty() : LockTable.Held.read(row.get()).holder(timeMs, nowMs);
-    }
-
-    @Override
-    public KvResult.HeldLocks heldLocks(KvCommand.FindLocks question, long nowMs) throws IOException {
-        long timeMs = visibleTimeMs;
-        byte[] low = Rows.key(Rows.LOCK, question.prefix());
-        byte[] high = low.clone();
-        high[high.length - 1]++; // Neither the kind of a row nor UTF-8 has a byte 0xff.
-        return walk(low, high, false, iterator -> {
-            List<HeldLock> found = new ArrayList<>();
-            for (iterator.seek(low);
-                    iterator.isValid() && Arrays.compareUnsigned(iterator.key(), high) < 0;
-                    iterator.next()) {
-                checkNotClosing();
-                if (found.size() == question.max()) {
-                    return new KvResult.HeldLocks(found, true);
-                }
-                String name = Rows.text(iterator.key());
-                LockTable.Held.read(iterator.value())
-                        .holder(timeMs, nowMs)
-                        .ifPresent(holder -> found.add(new HeldLock(name, holder)));
-            }
-            return new KvResult.HeldLocks(found, false);
-        });
-    }
-
-    @Override
-    public ScanPage scan(ScanRequest request, int bytesMax) throws IOException {
-        try (StateView view = openView()) {
-            return new KvScan(request, bytesMax, this::checkNotClosing).run(openKeysOf(view));
-        }
-    }
-
-    @Override
-    public RangeKeys rangeKeys(KvCommand.DeleteRange range) throws IOException {
-        // The revision is read before the search, so that keys which are written during the search stay.
-        long boundary = range.boundary() == 0 ? visibleRevision : range.boundary();
-        try (StateView view = openView()) {
-            RangeMatches found = RangeMatches.find(openKeysOf(view), range);
-            return new RangeKeys(found.matches(), boundary, found.lastKey());
-        }
-    }
-
-    @Override
-    public KvResult read(KvCommand.Txn txn) throws IOException {
-        try (StateView view = openView()) {
-            return new TxnRun().run(txn, openKeysOf(view), new TxnRun.NoWrites(countersOf(view).revision), false);
-        }
-    }
-
-    private ShardCounters countersOf(StateView view) throws IOException {
-        Optional<byte[]> row = read(view, Rows.COUNTERS);
-        return row.isPresent() ? ShardCounters.read(row.get()) : new ShardCounters();
-    }
-
-    @Override
-    public long revision() {
-        return visibleRevision;
-    }
-
-    @Override
-    public HistoryRows history(long after, int bytesMax) throws IOException {
-        if (after < visibleRevision && after + 1 < visibleHistoryFirst) {
-            return new HistoryRows(List.of(), visibleRevision, true);
-        }
-        return after >= visibleRevision
-                ? new HistoryRows(List.of(), visibleRevision, false)
-                : walk(iterator -> History.read(iterator, after, bytesMax));
-    }
-
-    @Override
-    public long historyFirst() {
-        return visibleHistoryFirst;
-    }
-
-    @Override
-    public void listen(Runnable changed) {
-        listener = changed;
-    }
-
-    @Override
-    public long timeMs() {
-        return visibleTimeMs;
-    }
-
-    @Override
-    public List<KvCommand> dueExpiries(long nowMs, int max) throws IOException {
-        return expiries.due(nowMs, max);
-    }
-
-    @Override
-    public long nextExpiryMs() throws IOException {
-        return expiries.nextMs();
-    }
-
-    @Override
-    public Optional<KvView> takeVerification() {
-        return Optional.ofNullable(dueVerification.getAndSet(null));
-    }
-
-    @Override
-    public KvView view() throws IOException {
-        StateView view = openView();
-        try {
-            ShardCounters then = countersOf(view);
-            return new KvView(this, view, 0, then.revision, then.timeMs);
-        } catch (IOException | RuntimeException e) {
-            view.close();
-            throw e;
-        }
-    }
-
-    StateChecksum checksumOf(StateView view, LongConsumer pace, KeyCounts counts) throws IOException {
-        ShardKeys.keyTable(rowsOf(view)).ifPresent(row -> counts.keyTable(row.getKeyspace()));
-        return checksum(view, pace, counts::add);
-    }
-
-    /**
-     * Computes a checksum over all items, which takes as long as the disk needs. Fails when the state is closed or
-     * replaced in the meantime.
-     */
-    public KvChecksum itemsChecksum() throws IOException {
-        try (KvView view = view()) {
-            return view.itemsChecksum();
         }
     }
 }

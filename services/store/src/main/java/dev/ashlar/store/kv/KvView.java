@@ -27,14 +27,14 @@ public final class KvView implements AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
     private static final int PART_ITEMS = 4_096;
 
-    private final KvStateMachine shard;
+    private final ShardReader shard;
     private final StateView view;
     private final long index;
     private final long revision;
     private final long timeMs;
     private Optional<KeySource> source = Optional.empty();
 
-    KvView(KvStateMachine shard, StateView view, long index, long revision, long timeMs) {
+    KvView(ShardReader shard, StateView view, long index, long revision, long timeMs) {
         this.shard = shard;
         this.view = view;
         this.index = index;

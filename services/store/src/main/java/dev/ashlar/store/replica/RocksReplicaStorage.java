@@ -45,7 +45,7 @@ public class RocksReplicaStorage implements ReplicaStorage {
     @Override
     public State openState(Path directory) throws IOException {
         KvStateMachine machine = KvStateMachine.open(resources(), cache, new Formats1To3(), directory);
-        return new State(machine, machine);
+        return new State(machine, machine.reader());
     }
 
     private synchronized RocksResources resources() {

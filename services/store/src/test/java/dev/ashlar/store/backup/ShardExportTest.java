@@ -45,10 +45,10 @@ class ShardExportTest {
             apply(shard, 1, SHARD_TIME_MS, put("expired", 1_000));
             apply(shard, 2, SHARD_TIME_MS, put("session", 60_000));
             apply(shard, 3, SHARD_TIME_MS + 1_000, put("plain", 0));
-            assertThat(shard.get("session")).isPresent();
+            assertThat(shard.reader().get("session")).isPresent();
             ByteArrayOutputStream file = new ByteArrayOutputStream();
             BackupWriter backup = new BackupWriter(file, new BackupHeader("cluster", 1, "test", 1));
-            try (KvView view = shard.view()) {
+            try (KvView view = shard.reader().view()) {
                 backup.shard(out -> ShardExport.write(view, 0, new ShardExport.Form(false, false), out));
             }
             backup.finish();

@@ -87,7 +87,7 @@ class CommandWeightTest {
             for (int i = 0; i < 1_000 && !hasCleaned; i++) {
                 boolean isHeavy = kv.shard.isHeavy(put);
                 kv.etcd(parse(PUT).toBuilder());
-                hasCleaned = !kv.shard.readKeyspace(0, keyspace -> keyspace.needsCleaning());
+                hasCleaned = !kv.shard.reader().readKeyspace(0, keyspace -> keyspace.needsCleaning());
                 assertThat(isHeavy).as("put %d", i).isEqualTo(hasCleaned);
             }
             assertThat(hasCleaned).isTrue();

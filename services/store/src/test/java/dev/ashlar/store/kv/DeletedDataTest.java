@@ -57,12 +57,12 @@ class DeletedDataTest {
     @Test
     void defragmentingFreesEvenALittleSpace() throws Exception {
         put(0, 8, MIB);
-        kv.shard.defragment(TEAM).get();
+        kv.shard.reader().defragment(TEAM).get();
         delete(1, 8);
         compact();
         assertThat(kv.shard.fileBytes()).isGreaterThan(8 * MIB);
 
-        kv.shard.defragment(TEAM).get();
+        kv.shard.reader().defragment(TEAM).get();
 
         assertThat(kv.shard.fileBytes()).isBetween(1L * MIB, 2L * MIB);
     }
@@ -71,7 +71,7 @@ class DeletedDataTest {
     void aFewLargeValuesAmongManyKeysLeaveTheDiskByThemselves() throws Exception {
         put(0, 66, MIB);
         put(100, 3_000, 1);
-        kv.shard.defragment(TEAM).get();
+        kv.shard.reader().defragment(TEAM).get();
 
         delete(0, 66);
         compact();
@@ -86,7 +86,7 @@ class DeletedDataTest {
         kv.apply(IntStream.range(0, 500)
                 .mapToObj(i -> KvFixture.put("other" + i, "x"))
                 .toArray(KvCommand[]::new));
-        kv.shard.defragment(TEAM).get();
+        kv.shard.reader().defragment(TEAM).get();
 
         kv.etcd(team().setDeletion(KeyspaceDeletion.newBuilder().setName("team")));
         kv.etcd(team().setCleaning(Cleaning.getDefaultInstance()));
@@ -97,7 +97,7 @@ class DeletedDataTest {
     @Test
     void aRangeWhoseScanMeetsManyTombstonesIsCompacted() throws Exception {
         put(0, 11_000, 1);
-        kv.shard.defragment(TEAM).get();
+        kv.shard.reader().defragment(TEAM).get();
         delete(1, 11_000);
         Callable<Long> list = () -> read(count(0, 11_000));
 
@@ -151,7 +151,7 @@ class DeletedDataTest {
     @Test
     void theEstimateOfAResponseStopsWithinOneLongRunOfTombstones() throws Exception {
         put(0, 30_000, 1);
-        kv.shard.defragment(TEAM).get();
+        kv.shard.reader().defragment(TEAM).get();
         delete(0, 30_000);
 
         long tombstones = tombstonesOf(() -> assertThat(estimate(1, 30_000)).isEqualTo(8 * MIB));
@@ -163,8 +163,9 @@ class DeletedDataTest {
         RequestOp step = RequestOp.newBuilder()
                 .setRequestRange(count(0, keys).toBuilder().clearCountOnly())
                 .build();
-        return kv.shard.responseBytes(
-                team().setTxn(TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(ranges, step)))
+        return kv.shard
+                .reader()
+                .responseBytes(team().setTxn(TxnRequest.newBuilder().addAllSuccess(Collections.nCopies(ranges, step)))
                         .build());
     }
 
@@ -192,6 +193,7 @@ class DeletedDataTest {
 
     private long read(RangeRequest range) throws IOException {
         return ((RangeResponse) kv.shard
+                        .reader()
                         .readKeyspace(TEAM, keyspace -> keyspace.range(range))
                         .answer())
                 .getCount();
@@ -211,9 +213,9 @@ class DeletedDataTest {
     }
 
     private void compact() throws IOException {
-        long revision = kv.shard.keyspaces().get(TEAM).orElseThrow().revision();
+        long revision = kv.shard.reader().keyspaces().get(TEAM).orElseThrow().revision();
         kv.etcd(team().setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
-        while (kv.shard.keyspaces().get(TEAM).orElseThrow().isCleaning()) {
+        while (kv.shard.reader().keyspaces().get(TEAM).orElseThrow().isCleaning()) {
             kv.etcd(team().setCleaning(Cleaning.getDefaultInstance()));
         }
     }

@@ -33,7 +33,7 @@ class ExpiryTest {
         assertThat(kv.value("a")).isEqualTo("1");
         assertThat(kv.one(new KvCommand.Expire("a", 1))).isEqualTo(new KvResult.Deleted(2));
         assertThat(kv.value("a")).isEqualTo("absent");
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -45,12 +45,12 @@ class ExpiryTest {
                 put("first", "", Precondition.NONE, TTL_MS),
                 put("never", ""));
         long start = kv.nowMs;
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(start + TTL_MS);
-        assertThat(kv.shard.dueExpiries(start + TTL_MS - 1, 10)).isEmpty();
-        assertThat(kv.shard.dueExpiries(start + 2 * TTL_MS, 10))
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(start + TTL_MS);
+        assertThat(kv.shard.reader().dueExpiries(start + TTL_MS - 1, 10)).isEmpty();
+        assertThat(kv.shard.reader().dueExpiries(start + 2 * TTL_MS, 10))
                 .containsExactly(
                         new KvCommand.Expire("first", 4), new KvCommand.Expire("a", 3), new KvCommand.Expire("b", 2));
-        assertThat(kv.shard.dueExpiries(start + 2 * TTL_MS, 2)).hasSize(2);
+        assertThat(kv.shard.reader().dueExpiries(start + 2 * TTL_MS, 2)).hasSize(2);
     }
 
     @Test
@@ -69,12 +69,12 @@ class ExpiryTest {
     @Test
     void writingOrDeletingAKeyTakesItsOldExpiryAway() throws IOException {
         kv.apply(put("a", "", Precondition.NONE, TTL_MS), put("a", ""));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
         kv.one(put("a", "", Precondition.NONE, TTL_MS));
         kv.one(put("a", "", Precondition.NONE, 2 * TTL_MS));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(kv.nowMs + 2 * TTL_MS);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(kv.nowMs + 2 * TTL_MS);
         kv.one(delete("a"));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
     }
 
     /**
@@ -91,17 +91,17 @@ class ExpiryTest {
                 renewals[k] = put("session/" + k, "", Precondition.NONE, 2_000 * TTL_MS + i);
             }
             kv.apply(renewals);
-            kv.shard.nextExpiryMs();
+            kv.shard.reader().nextExpiryMs();
         }
         assertThat(cpuNanos()).isLessThan(20 * freshNanos + 5_000_000);
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(kv.nowMs + 2_000 * TTL_MS + 299);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(kv.nowMs + 2_000 * TTL_MS + 299);
     }
 
     private long cpuNanos() throws IOException {
         long best = Long.MAX_VALUE;
         for (int i = 0; i < 10; i++) {
             long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-            kv.shard.nextExpiryMs();
+            kv.shard.reader().nextExpiryMs();
             best = Math.min(best, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - before);
         }
         return best;
@@ -110,14 +110,14 @@ class ExpiryTest {
     @Test
     void aKeyThatExpiresBeforeAllOthersIsFoundWhenItComesLater() throws IOException {
         kv.one(put("late", "", Precondition.NONE, 100 * TTL_MS));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(kv.nowMs + 100 * TTL_MS);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(kv.nowMs + 100 * TTL_MS);
         kv.one(put("soon", "", Precondition.NONE, TTL_MS));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(kv.nowMs + TTL_MS);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(kv.nowMs + TTL_MS);
         kv.one(new KvCommand.Lock("lock", "me", 2 * TTL_MS));
         kv.one(delete("soon"));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(kv.nowMs + 2 * TTL_MS);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(kv.nowMs + 2 * TTL_MS);
         kv.reopen();
-        assertThat(kv.shard.dueExpiries(kv.nowMs + 200 * TTL_MS, 10))
+        assertThat(kv.shard.reader().dueExpiries(kv.nowMs + 200 * TTL_MS, 10))
                 .containsExactly(new KvCommand.Expire("late", 1), new KvCommand.ExpireLock("lock", 3));
     }
 

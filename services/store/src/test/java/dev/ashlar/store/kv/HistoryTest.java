@@ -31,7 +31,7 @@ class HistoryTest {
     };
 
     private static List<String> events(KvStateMachine shard, long after) throws IOException {
-        HistoryRows rows = shard.history(after, 1 << 20);
+        HistoryRows rows = shard.reader().history(after, 1 << 20);
         assertThat(rows.compacted()).isFalse();
         assertThat(HistoryRows.decode(rows.encode()).orElseThrow().after(after)).hasSameSizeAs(rows.after(after));
         return rows.after(after).stream()
@@ -78,7 +78,7 @@ class HistoryTest {
                 counts.reset();
                 assertThat(events(kv.shard, 2 * locks)).hasSize(1);
                 assertThat(counts.getInternalDeleteSkippedCount()).isZero();
-                kv.shard.nextExpiryMs();
+                kv.shard.reader().nextExpiryMs();
                 assertThat(counts.getInternalDeleteSkippedCount())
                         .as("the counter counts")
                         .isPositive();
@@ -95,10 +95,10 @@ class HistoryTest {
             for (int i = 1; i <= 100; i++) {
                 kv.apply(KvFixture.put("k", "v" + i));
             }
-            assertThat(kv.shard.historyFirst()).isEqualTo(71);
+            assertThat(kv.shard.reader().historyFirst()).isEqualTo(71);
             assertThat(events(kv.shard, 70)).hasSize(30).first().isEqualTo("71 PUT k=v71");
-            assertThat(kv.shard.history(69, 1 << 20).compacted()).isTrue();
-            assertThat(kv.shard.history(0, 1 << 20).compacted()).isTrue();
+            assertThat(kv.shard.reader().history(69, 1 << 20).compacted()).isTrue();
+            assertThat(kv.shard.reader().history(0, 1 << 20).compacted()).isTrue();
         }
     }
 
@@ -109,9 +109,9 @@ class HistoryTest {
             for (int i = 1; i <= 10; i++) {
                 kv.apply(KvFixture.put("k", value));
             }
-            assertThat(kv.shard.historyFirst()).isEqualTo(8);
+            assertThat(kv.shard.reader().historyFirst()).isEqualTo(8);
             kv.apply(KvFixture.put("k", "x".repeat(50_000)));
-            assertThat(kv.shard.historyFirst()).isEqualTo(11);
+            assertThat(kv.shard.reader().historyFirst()).isEqualTo(11);
         }
     }
 
@@ -124,7 +124,7 @@ class HistoryTest {
             assertThat(events(kv.shard, 0)).hasSize(2);
             kv.nowMs += 1;
             kv.apply(KvFixture.put("a", "3"));
-            assertThat(kv.shard.historyFirst()).isEqualTo(2);
+            assertThat(kv.shard.reader().historyFirst()).isEqualTo(2);
         }
     }
 
@@ -136,11 +136,11 @@ class HistoryTest {
                 if (seed % 7 == 0 && kv.index % 20 == 0) {
                     kv.reopen();
                 }
-                long first = kv.shard.historyFirst();
+                long first = kv.shard.reader().historyFirst();
                 if (first > 0) {
                     List<HistoryEvent> all =
-                            kv.shard.history(first - 1, 1 << 20).after(first - 1);
-                    assertThat(all).hasSize((int) (kv.shard.revision() - first + 1));
+                            kv.shard.reader().history(first - 1, 1 << 20).after(first - 1);
+                    assertThat(all).hasSize((int) (kv.shard.reader().revision() - first + 1));
                     for (int i = 0; i < all.size(); i++) {
                         assertThat(all.get(i).revision()).isEqualTo(first + i);
                     }

@@ -38,7 +38,7 @@ class IdempotencyTest {
         kv.nowMs += 10;
         assertThat(kv.idempotent("id", put("a", "1", Precondition.NONE, 5000))).isEqualTo(first);
         assertThat(kv.value("a")).isEqualTo("2");
-        assertThat(kv.shard.revision()).isEqualTo(2);
+        assertThat(kv.shard.reader().revision()).isEqualTo(2);
     }
 
     @Test
@@ -59,7 +59,7 @@ class IdempotencyTest {
                 .isEqualTo(new KvResult.PreconditionFailed(1, true));
         assertThat(kv.idempotent("4", put("a", "y"))).isEqualTo(new KvResult.Written(2, false));
         assertThat(kv.idempotent("5", delete("a"))).isEqualTo(new KvResult.Deleted(3));
-        assertThat(kv.shard.revision()).isEqualTo(3);
+        assertThat(kv.shard.reader().revision()).isEqualTo(3);
     }
 
     @Test
@@ -106,7 +106,7 @@ class IdempotencyTest {
         KvResult first = kv.idempotent("id", put("a", "1"));
         kv.reopen();
         assertThat(kv.idempotent("id", put("a", "1"))).isEqualTo(first);
-        assertThat(kv.shard.revision()).isEqualTo(1);
+        assertThat(kv.shard.reader().revision()).isEqualTo(1);
     }
 
     @Test
@@ -165,7 +165,7 @@ class IdempotencyTest {
         kv.idempotent("id5", delete("none"));
         kv.idempotent("id6", delete("none"));
         assertThat(KvFrames.result(kv.idempotent("large", txn))).isEqualTo(KvFrames.result(large));
-        long revision = kv.shard.revision();
+        long revision = kv.shard.reader().revision();
         assertThat(kv.idempotent("id3", put("a", "3"))).isEqualTo(new KvResult.Written(revision + 1, false));
         assertThat(KvFrames.result(kv.idempotent("large", txn))).isNotEqualTo(KvFrames.result(large));
     }

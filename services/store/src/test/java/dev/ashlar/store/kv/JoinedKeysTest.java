@@ -72,7 +72,7 @@ class JoinedKeysTest {
     }
 
     private Map<String, String> inEtcd() throws IOException {
-        return kv.shard.readKeyspace(Keyspaces.DEFAULT, keyspace -> {
+        return kv.shard.reader().readKeyspace(Keyspaces.DEFAULT, keyspace -> {
             Map<String, String> keys = new TreeMap<>();
             for (List<KeyValue> part = keyspace.keysAfter(ByteString.EMPTY);
                     !part.isEmpty();
@@ -85,7 +85,7 @@ class JoinedKeysTest {
     }
 
     private Map<String, String> inKv() throws IOException {
-        try (KvView view = kv.shard.view()) {
+        try (KvView view = kv.shard.reader().view()) {
             Map<String, String> keys = new TreeMap<>();
             for (Item item : view.items(Optional.empty())) {
                 keys.put(item.key(), new String(item.value(), StandardCharsets.UTF_8));
@@ -95,7 +95,12 @@ class JoinedKeysTest {
     }
 
     private long etcdRevision() {
-        return kv.shard.keyspaces().get(Keyspaces.DEFAULT).orElseThrow().revision();
+        return kv.shard
+                .reader()
+                .keyspaces()
+                .get(Keyspaces.DEFAULT)
+                .orElseThrow()
+                .revision();
     }
 
     @Test
@@ -160,8 +165,8 @@ class JoinedKeysTest {
         etcd(command().setJoining(Joining.getDefaultInstance()));
         kv.one(KvFixture.put("meanwhile", "2"));
 
-        List<Event> events = kv.shard.readKeyspace(
-                Keyspaces.DEFAULT, keyspace -> keyspace.changes(from(1)).events());
+        List<Event> events = kv.shard.reader().readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(from(1))
+                .events());
 
         assertThat(events)
                 .extracting(event -> event.getKv().getKey().toStringUtf8())
@@ -214,7 +219,8 @@ class JoinedKeysTest {
                 List.of()));
 
         assertThat(etcdRevision()).isEqualTo(before + 1);
-        List<Event> events = kv.shard.readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(from(before + 1))
+        List<Event> events = kv.shard.reader().readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(
+                        from(before + 1))
                 .events());
         assertThat(events)
                 .extracting(event -> event.getKv().getKey().toStringUtf8() + "="
@@ -229,7 +235,7 @@ class JoinedKeysTest {
         kv.one(KvFixture.put("ttl", "1", Precondition.NONE, 1_000));
         etcd(command().setLeaseGrant(LeaseGrantRequest.newBuilder().setID(7).setTTL(1)));
         etcd(command().setPut(etcdPut("leased", "2").setLease(7)));
-        long ttlRevision = kv.shard.get("ttl").orElseThrow().revision();
+        long ttlRevision = kv.shard.reader().get("ttl").orElseThrow().revision();
         kv.nowMs += 1_000;
 
         kv.one(new KvCommand.Expire("ttl", ttlRevision));

@@ -22,19 +22,20 @@ class KeyHistoryTest {
     @Test
     void hasTheChangesOfOneKeyNewestFirst() throws IOException {
         try (KvFixture kv = new KvFixture()) {
-            assertThat(KeyHistory.read(kv.shard, "k", Long.MAX_VALUE, 9, 99))
+            assertThat(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 99))
                     .isEqualTo(new KeyHistory(0, List.of(), false));
             kv.apply(KvFixture.put("k", "a"), KvFixture.put("other", "b"), KvFixture.put("k", "c"));
             kv.nowMs += 1_000;
             kv.apply(KvFixture.delete("k"), new KvCommand.Lock("k", "me", 5_000), KvFixture.put("k", "d"));
 
-            KeyHistory all = KeyHistory.read(kv.shard, "k", Long.MAX_VALUE, 9, 99);
+            KeyHistory all = KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 99);
 
             assertThat(changes(all)).containsExactly("6=d", "4 gone", "3=c", "1=a");
             assertThat(all.sinceMs()).isEqualTo(KvFixture.START_MS);
             assertThat(all.changes().getFirst().atMs()).isEqualTo(KvFixture.START_MS + 1_000);
             assertThat(all.more()).isFalse();
-            assertThat(changes(KeyHistory.read(kv.shard, "k", 5, 1, 99))).containsExactly("4 gone");
+            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", 5, 1, 99)))
+                    .containsExactly("4 gone");
         }
     }
 
@@ -45,13 +46,14 @@ class KeyHistoryTest {
                 kv.apply(KvFixture.put("k", value));
             }
 
-            assertThat(changes(KeyHistory.read(kv.shard, "k", Long.MAX_VALUE, 2, 99)))
+            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 2, 99)))
                     .containsExactly("3=3333", "2=2222");
-            assertThat(changes(KeyHistory.read(kv.shard, "k", Long.MAX_VALUE, 9, 8)))
+            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 8)))
                     .containsExactly("3=3333", "2=2222");
-            assertThat(changes(KeyHistory.read(kv.shard, "k", Long.MAX_VALUE, 9, 1)))
+            assertThat(changes(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 1)))
                     .containsExactly("3=3333");
-            assertThat(KeyHistory.read(kv.shard, "k", Long.MAX_VALUE, 9, 1).more())
+            assertThat(KeyHistory.read(kv.shard.reader(), "k", Long.MAX_VALUE, 9, 1)
+                            .more())
                     .isTrue();
         }
     }
@@ -63,7 +65,7 @@ class KeyHistoryTest {
                 kv.apply(KvFixture.put(i % 2 == 0 ? "even" : "odd", "v"));
             }
 
-            assertThat(changes(KeyHistory.read(kv.shard, "odd", Long.MAX_VALUE, 100, 1_000)))
+            assertThat(changes(KeyHistory.read(kv.shard.reader(), "odd", Long.MAX_VALUE, 100, 1_000)))
                     .hasSize(15)
                     .endsWith("71=v");
         }

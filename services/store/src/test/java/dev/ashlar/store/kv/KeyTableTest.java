@@ -87,7 +87,12 @@ class KeyTableTest {
     }
 
     private long keyspaceBytes() {
-        return kv.shard.keyspaces().get(Keyspaces.DEFAULT).orElseThrow().bytes();
+        return kv.shard
+                .reader()
+                .keyspaces()
+                .get(Keyspaces.DEFAULT)
+                .orElseThrow()
+                .bytes();
     }
 
     private long rows() throws IOException {
@@ -102,12 +107,13 @@ class KeyTableTest {
 
         assertThat(kv.one(KvFixture.put("grows", "new", Precondition.ABSENT, 0)))
                 .isEqualTo(new KvResult.PreconditionFailed(2, true));
-        ScanPage page = kv.shard.scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20);
+        ScanPage page = kv.shard.reader().scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20);
         assertThat(KvFrames.readPage(KvFrames.page(page))).contains(new ScanPage(List.of(), false, true));
-        assertThat(kv.shard.get("grows").orElseThrow().value()).hasSize(bytes);
-        assertThat(kv.shard.history(1, 1 << 20).after(1)).singleElement().satisfies(event -> assertThat(
-                        event.item().orElseThrow().value())
-                .hasSize(bytes));
+        assertThat(kv.shard.reader().get("grows").orElseThrow().value()).hasSize(bytes);
+        assertThat(kv.shard.reader().history(1, 1 << 20).after(1))
+                .singleElement()
+                .satisfies(
+                        event -> assertThat(event.item().orElseThrow().value()).hasSize(bytes));
     }
 
     @Test
@@ -117,7 +123,7 @@ class KeyTableTest {
         kv.etcd(command().setPut(put("leased", 1).setLease(LEASE)));
         kv.one(KvFixture.put("ttl", "1", Precondition.NONE, 5_000));
 
-        ScanPage page = kv.shard.scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20);
+        ScanPage page = kv.shard.reader().scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20);
 
         assertThat(KvFrames.readPage(KvFrames.page(page)).orElseThrow().items())
                 .extracting(item -> item.isLeased() + " " + (item.expiresAtMs() - kv.nowMs))
@@ -162,13 +168,18 @@ class KeyTableTest {
 
         assertThat(MvccKeyspace.isUnfinished(step)).isTrue();
         assertThat(kv.etcdRevision()).isEqualTo(before);
-        assertThat(kv.shard.readKeyspace(0, keyspace -> keyspace.changes(watch)).events())
+        assertThat(kv.shard
+                        .reader()
+                        .readKeyspace(0, keyspace -> keyspace.changes(watch))
+                        .events())
                 .isEmpty();
-        assertThatThrownBy(() -> kv.shard.readKey(
-                        0,
-                        RangeRequest.newBuilder()
-                                .setKey(ByteString.copyFromUtf8("k9999"))
-                                .build()))
+        assertThatThrownBy(() -> kv.shard
+                        .reader()
+                        .readKey(
+                                0,
+                                RangeRequest.newBuilder()
+                                        .setKey(ByteString.copyFromUtf8("k9999"))
+                                        .build()))
                 .hasMessage(EtcdError.REVOKING.text());
         assertThat(kv.refusal(command().setPut(put("late", 1).setLease(LEASE)))).isEqualTo(EtcdError.REVOKING.text());
         assertThat(((KvResult.Rejected) kv.one(KvFixture.put("other", "1"))).code())
@@ -176,19 +187,28 @@ class KeyTableTest {
         assertThat(kv.refusal(command()
                         .setLeaseKeepAlive(LeaseKeepAliveRequest.newBuilder().setID(8))))
                 .isEmpty();
-        assertThat(kv.shard.itemsChecksum().items()).as("keys in a backup").isZero();
-        assertThat(kv.shard.get("k9999")).as("a key that is not deleted yet").isEmpty();
-        assertThat(kv.shard.scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20))
+        assertThat(kv.shard.reader().itemsChecksum().items())
+                .as("keys in a backup")
+                .isZero();
+        assertThat(kv.shard.reader().get("k9999"))
+                .as("a key that is not deleted yet")
+                .isEmpty();
+        assertThat(kv.shard.reader().scan(new ScanRequest("", "", "", 9, false, false, Optional.empty()), 1 << 20))
                 .isEqualTo(new ScanPage(List.of(), false, false));
 
         while (MvccKeyspace.isUnfinished(step)) {
-            long changes = kv.shard.revision();
+            long changes = kv.shard.reader().revision();
             step = clean();
-            assertThat(kv.shard.revision() - changes).as("keys of one entry").isBetween(1L, 2_000L);
+            assertThat(kv.shard.reader().revision() - changes)
+                    .as("keys of one entry")
+                    .isBetween(1L, 2_000L);
         }
 
         assertThat(step.revision()).isEqualTo(before + 1);
-        assertThat(kv.shard.readKeyspace(0, keyspace -> keyspace.changes(watch)).events())
+        assertThat(kv.shard
+                        .reader()
+                        .readKeyspace(0, keyspace -> keyspace.changes(watch))
+                        .events())
                 .hasSize(keys)
                 .allMatch(event -> event.getKv().getModRevision() == before + 1);
         assertThat(kv.refusal(command().setPut(put("late", 1).setLease(LEASE))))
@@ -210,7 +230,7 @@ class KeyTableTest {
         clean();
 
         assertThat(kv.idempotent("id", fourth)).isEqualTo(new KvResult.Written(4, false));
-        assertThat(kv.shard.history(0, 1 << 20).after(0))
+        assertThat(kv.shard.reader().history(0, 1 << 20).after(0))
                 .extracting(event -> event.item().orElseThrow().value()[3_000] - '0')
                 .containsExactly(0, 1, 2, 3);
     }
@@ -241,16 +261,17 @@ class KeyTableTest {
         }
         long last = kv.etcdRevision();
 
-        while (kv.shard.keyTable().nextCleaningMs() != Long.MAX_VALUE) {
-            kv.nowMs = Math.max(kv.nowMs, kv.shard.keyTable().nextCleaningMs());
+        while (kv.shard.reader().keyTable().nextCleaningMs() != Long.MAX_VALUE) {
+            kv.nowMs = Math.max(kv.nowMs, kv.shard.reader().keyTable().nextCleaningMs());
             kv.reopen();
             clean();
             if (kv.nowMs < KvFixture.START_MS + KvFixture.VERSIONS.ageMs()) {
-                assertThat(kv.shard.readKeyspace(0, Keyspace::compacted)).isZero();
+                assertThat(kv.shard.reader().readKeyspace(0, Keyspace::compacted))
+                        .isZero();
             }
         }
 
-        assertThat(kv.shard.readKeyspace(0, Keyspace::compacted)).isEqualTo(last);
+        assertThat(kv.shard.reader().readKeyspace(0, Keyspace::compacted)).isEqualTo(last);
         assertThat(kv.nowMs).isLessThanOrEqualTo(KvFixture.START_MS + KvFixture.VERSIONS.ageMs() * 5 / 4);
         assertThat(rows()).isEqualTo(rowsOfOneKey);
     }
@@ -267,8 +288,8 @@ class KeyTableTest {
 
             assertThat(own.etcdRevision()).as("etcd's API has other keys").isEqualTo(2);
             assertThat(own.shard.checksum().entries()).as("of 8,000 rows").isLessThan(2_500);
-            long first = own.shard.historyFirst();
-            assertThat(own.shard.history(first - 1, 1 << 20).after(0)).hasSize((int) (4_001 - first));
+            long first = own.shard.reader().historyFirst();
+            assertThat(own.shard.reader().history(first - 1, 1 << 20).after(0)).hasSize((int) (4_001 - first));
         }
     }
 
@@ -326,13 +347,13 @@ class KeyTableTest {
                                 .setLease(SavedLease.newBuilder().setId(LEASE).setTtlS(9)))
                         .addRows(SavedRow.newBuilder().setRevision(5))));
 
-        Item restored = kv.shard.get("key").orElseThrow();
+        Item restored = kv.shard.reader().get("key").orElseThrow();
         assertThat(restored.contentType() + " " + restored.revision()).isEqualTo("text/plain 2");
         assertThat(restored.expiresAtMs()).isEqualTo(kv.nowMs + 9_000);
-        List<KeyValue> ofEtcd = kv.shard.readKeyspace(0, keyspace -> keyspace.keysAfter(ByteString.EMPTY));
+        List<KeyValue> ofEtcd = kv.shard.reader().readKeyspace(0, keyspace -> keyspace.keysAfter(ByteString.EMPTY));
         assertThat(ofEtcd).hasSize(2).startsWith(saved);
         assertThat(keyspaceBytes()).isLessThan(2L * value.length());
-        assertThat(kv.shard.history(0, 1 << 20).after(0)).hasSize(2);
+        assertThat(kv.shard.reader().history(0, 1 << 20).after(0)).hasSize(2);
     }
 
     @Test
@@ -340,7 +361,7 @@ class KeyTableTest {
         String early = "e".repeat(2_000);
         String value = "s".repeat(2_000);
         kv.one(KvFixture.put("session", early, Precondition.NONE, 5_000));
-        long expiresAtMs = kv.shard.get("session").orElseThrow().expiresAtMs();
+        long expiresAtMs = kv.shard.reader().get("session").orElseThrow().expiresAtMs();
         KeyValue.Builder saved = KeyValue.newBuilder()
                 .setKey(ByteString.copyFromUtf8("key"))
                 .setValue(ByteString.copyFromUtf8(value))
@@ -357,8 +378,9 @@ class KeyTableTest {
 
         assertThat(kv.value("key")).isEqualTo(value);
         assertThat(kv.value("session")).isEqualTo(early);
-        assertThat(kv.shard.get("session").orElseThrow().expiresAtMs()).isEqualTo(expiresAtMs);
+        assertThat(kv.shard.reader().get("session").orElseThrow().expiresAtMs()).isEqualTo(expiresAtMs);
         assertThat(kv.shard
+                        .reader()
                         .history(0, 1 << 20)
                         .after(0)
                         .getFirst()
@@ -412,8 +434,8 @@ class KeyTableTest {
             }
             restored.etcd(command().setRestoration(part));
 
-            try (KvView before = kv.shard.view();
-                    KvView after = restored.shard.view()) {
+            try (KvView before = kv.shard.reader().view();
+                    KvView after = restored.shard.reader().view()) {
                 assertThat(after.defaultKeyspace(ByteString.EMPTY))
                         .hasSize(1)
                         .isEqualTo(before.defaultKeyspace(ByteString.EMPTY));
@@ -424,7 +446,7 @@ class KeyTableTest {
     private List<BackupItem> backup(ShardExport.Form form, List<Integer> sizes) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(file, new BackupHeader("cluster", 1, "test", 1));
-        try (KvView view = kv.shard.view()) {
+        try (KvView view = kv.shard.reader().view()) {
             writer.shard(out -> ShardExport.write(view, 0, form, out));
         }
         writer.finish();
@@ -486,7 +508,7 @@ class KeyTableTest {
                 .setKey(ByteString.copyFromUtf8("gone"))
                 .setRevision(kv.etcdRevision())
                 .build();
-        assertThat(((RangeResponse) kv.shard.readKey(0, gone).answer()).getCount())
+        assertThat(((RangeResponse) kv.shard.reader().readKey(0, gone).answer()).getCount())
                 .isZero();
     }
 
@@ -495,7 +517,7 @@ class KeyTableTest {
         kv.one(KvFixture.put("grows", "small", Precondition.NONE, 60_000));
         kv.etcd(command().setPut(put("grows", Limits.VALUE_BYTES_MAX + 1).setIgnoreLease(true)));
 
-        try (KvView view = kv.shard.view()) {
+        try (KvView view = kv.shard.reader().view()) {
             SavedRow row = view.keyspace(0, Optional.empty()).getFirst();
             assertThat(view.items(Optional.empty())).isEmpty();
             assertThat(row.hasKey() && !view.isCopyOfExpiringKey(0, row)).isTrue();

@@ -88,7 +88,7 @@ class KeyspaceStoreTest {
     }
 
     private List<String> keys(KeyspaceRef keyspace) throws IOException {
-        return kv.shard.keys(keyspace).scan(ALL, 8 << 20).items().stream()
+        return kv.shard.reader().keys(keyspace).scan(ALL, 8 << 20).items().stream()
                 .map(Item::key)
                 .toList();
     }
@@ -98,7 +98,7 @@ class KeyspaceStoreTest {
     }
 
     private void assertReadsAreRefused(KeyspaceRef keyspace, ErrorCode code) {
-        KeyReader reader = kv.shard.keys(keyspace);
+        KeyReader reader = kv.shard.reader().keys(keyspace);
         KvCommand.Txn read = new KvCommand.Txn(List.of(), List.of(new TxnOp.Get("a")), List.of());
         List<ThrowingCallable> reads = List.of(
                 () -> reader.get("a"),
@@ -120,13 +120,15 @@ class KeyspaceStoreTest {
                 .isEqualTo(new KvResult.Written(3, false));
 
         KeyValue stored = kv.shard
+                .reader()
                 .readKeyspace(team.number(), view -> view.keysAfter(ByteString.EMPTY))
                 .getFirst();
         assertThat(List.of(stored.getCreateRevision(), stored.getModRevision(), stored.getVersion()))
                 .containsExactly(2L, 3L, 2L);
         assertThat(stored.getValue().toStringUtf8()).isEqualTo("new");
-        assertThat(kv.shard.keys(team).get("a").orElseThrow().revision()).isEqualTo(3);
-        assertThat(kv.shard.keys(team).revision()).isEqualTo(3);
+        assertThat(kv.shard.reader().keys(team).get("a").orElseThrow().revision())
+                .isEqualTo(3);
+        assertThat(kv.shard.reader().keys(team).revision()).isEqualTo(3);
     }
 
     @Test
@@ -143,7 +145,7 @@ class KeyspaceStoreTest {
         assertThat(keys(team)).isEmpty();
         assertThat(keys(other)).containsExactly("a");
         assertThat(kv.value("a")).isEqualTo("of the key table");
-        assertThat(kv.shard.history(0, 1 << 20).after(0)).hasSize(1);
+        assertThat(kv.shard.reader().history(0, 1 << 20).after(0)).hasSize(1);
     }
 
     @Test
@@ -169,7 +171,7 @@ class KeyspaceStoreTest {
     void aRangeDeletionSparesAKeyThatWasWrittenAfterTheSearch() throws IOException {
         apply(team, put("a", "1"));
         apply(team, put("b", "1"));
-        RangeKeys found = kv.shard.keys(team).rangeKeys(new KvCommand.DeleteRange("", "", 0));
+        RangeKeys found = kv.shard.reader().keys(team).rangeKeys(new KvCommand.DeleteRange("", "", 0));
         apply(team, put("b", "2"));
 
         kv.run(new RangeEntry(found, KeyTableStatus.FORMAT, kv.nowMs, team, KvCallback.NOBODY).parts());
@@ -232,8 +234,9 @@ class KeyspaceStoreTest {
     @Test
     void aRestoreClosesTheKeyspaceAndBringsContentTypesBack() throws IOException {
         apply(team, new KvCommand.Put("a", new byte[1], "text/x-own", Precondition.NONE, 0));
-        List<SavedRow> keys = kv.shard.readKeyspace(team.number(), view -> view.saved(Optional.empty()));
-        List<SavedRow> end = kv.shard.readKeyspace(team.number(), view -> view.saved(Optional.of(keys.getLast())));
+        List<SavedRow> keys = kv.shard.reader().readKeyspace(team.number(), view -> view.saved(Optional.empty()));
+        List<SavedRow> end =
+                kv.shard.reader().readKeyspace(team.number(), view -> view.saved(Optional.of(keys.getLast())));
         KeyspaceRef copy = create("copy", 0);
         Optional<String> once = Optional.of("once");
 
@@ -244,7 +247,8 @@ class KeyspaceStoreTest {
 
         kv.etcd(etcd(copy)
                 .setRestoration(Restoration.newBuilder().setBackup("b").addAllRows(end)));
-        assertThat(kv.shard.keys(copy).get("a").orElseThrow().contentType()).isEqualTo("text/x-own");
+        assertThat(kv.shard.reader().keys(copy).get("a").orElseThrow().contentType())
+                .isEqualTo("text/x-own");
         assertThat(apply(copy, put("b", "1"), once))
                 .as("the refusal was not stored")
                 .isInstanceOf(KvResult.Written.class);

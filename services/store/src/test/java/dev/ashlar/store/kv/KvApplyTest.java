@@ -38,8 +38,8 @@ class KvApplyTest {
         assertThat(kv.one(delete("b"))).isEqualTo(NOT_FOUND);
         assertThat(kv.one(delete("a"))).isEqualTo(new KvResult.Deleted(3));
         assertThat(kv.one(put("a", "4"))).isEqualTo(written(4, true));
-        assertThat(kv.shard.revision()).isEqualTo(4);
-        Item item = kv.shard.get("a").orElseThrow();
+        assertThat(kv.shard.reader().revision()).isEqualTo(4);
+        Item item = kv.shard.reader().get("a").orElseThrow();
         assertThat(item.revision()).isEqualTo(4);
         assertThat(item.createRevision()).isEqualTo(4);
     }
@@ -67,8 +67,8 @@ class KvApplyTest {
     @Test
     void createRevisionStaysUntilTheKeyIsDeleted() throws IOException {
         kv.apply(put("x", "0"), put("a", "1"), put("a", "2"), put("a", "3"));
-        assertThat(kv.shard.get("a").orElseThrow().createRevision()).isEqualTo(2);
-        assertThat(kv.shard.get("a").orElseThrow().revision()).isEqualTo(4);
+        assertThat(kv.shard.reader().get("a").orElseThrow().createRevision()).isEqualTo(2);
+        assertThat(kv.shard.reader().get("a").orElseThrow().revision()).isEqualTo(4);
     }
 
     @Test
@@ -118,10 +118,10 @@ class KvApplyTest {
         kv.shard.apply(KvFixture.entry(
                 1, List.of(kv.submission(put("a", "1"), java.util.Optional.empty(), new java.util.ArrayList<>()))));
         assertThat(kv.value("a")).isEqualTo("absent");
-        assertThat(kv.shard.revision()).isZero();
+        assertThat(kv.shard.reader().revision()).isZero();
         kv.shard.endOfTurn();
         assertThat(kv.value("a")).isEqualTo("1");
-        assertThat(kv.shard.revision()).isEqualTo(1);
+        assertThat(kv.shard.reader().revision()).isEqualTo(1);
     }
 
     @Test
@@ -131,7 +131,7 @@ class KvApplyTest {
         for (String type : List.of(ContentTypes.DEFAULT, "text/plain", "x/" + "y".repeat(254))) {
             for (byte[] value : List.of(new byte[0], new byte[] {0}, large)) {
                 kv.one(new KvCommand.Put("k", value, type, Precondition.NONE, 5000));
-                Item item = kv.shard.get("k").orElseThrow();
+                Item item = kv.shard.reader().get("k").orElseThrow();
                 assertThat(item.value()).isEqualTo(value);
                 assertThat(item.contentType()).isEqualTo(type);
                 assertThat(item.expiresAtMs()).isEqualTo(kv.nowMs + 5000);

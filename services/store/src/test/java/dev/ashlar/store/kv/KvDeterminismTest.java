@@ -44,9 +44,11 @@ class KvDeterminismTest {
             }
             follower.endOfTurn();
             assertThat(follower.checksum()).isEqualTo(kv.shard.checksum());
-            assertThat(follower.itemsChecksum()).isEqualTo(kv.shard.itemsChecksum());
-            assertThat(follower.revision()).isEqualTo(kv.shard.revision());
-            assertThat(kv.shard.itemsChecksum().revision()).isEqualTo(kv.shard.revision());
+            assertThat(follower.reader().itemsChecksum())
+                    .isEqualTo(kv.shard.reader().itemsChecksum());
+            assertThat(follower.reader().revision()).isEqualTo(kv.shard.reader().revision());
+            assertThat(kv.shard.reader().itemsChecksum().revision())
+                    .isEqualTo(kv.shard.reader().revision());
         }
     }
 
@@ -80,7 +82,8 @@ class KvDeterminismTest {
                 }
                 crashed.endOfTurn();
                 assertThat(crashed.checksum()).isEqualTo(kv.shard.checksum());
-                assertThat(crashed.revision()).isEqualTo(kv.shard.revision());
+                assertThat(crashed.reader().revision())
+                        .isEqualTo(kv.shard.reader().revision());
             }
         }
     }

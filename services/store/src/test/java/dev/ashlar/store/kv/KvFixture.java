@@ -86,7 +86,7 @@ final class KvFixture implements AutoCloseable {
                 new Formats1To3(),
                 root.resolve(name),
                 new KvStateMachine.Windows(answersMax, windowMs, history, VERSIONS));
-        if (rules != Rules.FORMAT_3 && !state.keyTable().exists()) {
+        if (rules != Rules.FORMAT_3 && !state.reader().keyTable().exists()) {
             // Before the first entry and at time 0, so that tests number their entries from 1.
             byte[] command = new KeyspaceSubmission(
                             migration(rules == Rules.SHARED_TABLE).build(), null)
@@ -202,13 +202,13 @@ final class KvFixture implements AutoCloseable {
 
     /** Revision of the keyspace {@code default}. */
     long etcdRevision() {
-        return shard.keyspaces().get(Keyspaces.DEFAULT).orElseThrow().revision();
+        return shard.reader().keyspaces().get(Keyspaces.DEFAULT).orElseThrow().revision();
     }
 
     /** Does what a leader at data format 3 does to give both APIs the same keys. */
     void join() throws IOException {
         etcd(KeyspaceCommand.newBuilder().setJoining(Joining.getDefaultInstance()));
-        try (KvView view = shard.view()) {
+        try (KvView view = shard.reader().view()) {
             KeyDifferences search = new KeyDifferences(view);
             for (List<ByteString> keys = search.next(); !keys.isEmpty(); keys = search.next()) {
                 etcd(KeyspaceCommand.newBuilder()
@@ -237,7 +237,8 @@ final class KvFixture implements AutoCloseable {
     }
 
     String value(String key) throws IOException {
-        return shard.get(key)
+        return shard.reader()
+                .get(key)
                 .map(item -> new String(item.value(), StandardCharsets.UTF_8))
                 .orElse("absent");
     }

@@ -67,7 +67,7 @@ class KvScanTest {
         while (true) {
             ScanPage merged = ScanPage.EMPTY;
             for (KvStateMachine shard : shards) {
-                merged = ScanMerge.merge(request, merged, shard.scan(request, shardBytesMax));
+                merged = ScanMerge.merge(request, merged, shard.reader().scan(request, shardBytesMax));
             }
             assertThat(merged.items()).hasSizeLessThanOrEqualTo(request.limit());
             items.addAll(merged.items());
@@ -125,12 +125,14 @@ class KvScanTest {
                 kv.one(new KvCommand.Put("k" + i, large, "a/b", Precondition.NONE, 0));
             }
             ScanRequest all = new ScanRequest("", "", "", 100, false, false, Optional.empty());
-            ScanPage page = kv.shard.scan(all, Limits.SCAN_PAGE_BYTES_MAX);
+            ScanPage page = kv.shard.reader().scan(all, Limits.SCAN_PAGE_BYTES_MAX);
             assertThat(page.items()).hasSize(3);
             assertThat(page.more()).isTrue();
             ScanRequest keys = new ScanRequest("", "", "", 100, true, true, Optional.empty());
-            assertThat(kv.shard.scan(keys, Limits.SCAN_PAGE_BYTES_MAX).items()).hasSize(6);
-            assertThat(kv.shard.scan(keys, Limits.SCAN_PAGE_BYTES_MAX).more()).isFalse();
+            assertThat(kv.shard.reader().scan(keys, Limits.SCAN_PAGE_BYTES_MAX).items())
+                    .hasSize(6);
+            assertThat(kv.shard.reader().scan(keys, Limits.SCAN_PAGE_BYTES_MAX).more())
+                    .isFalse();
             assertThat(readAll(List.of(kv.shard), all, 1)).hasSize(6);
         }
     }
@@ -140,7 +142,7 @@ class KvScanTest {
         try (KvFixture kv = new KvFixture()) {
             kv.apply(KvFixture.put("a", ""), KvFixture.put("b", ""));
             ScanRequest request = new ScanRequest("", "", "", 2, false, false, Optional.empty());
-            ScanPage page = kv.shard.scan(request, Limits.SCAN_PAGE_BYTES_MAX);
+            ScanPage page = kv.shard.reader().scan(request, Limits.SCAN_PAGE_BYTES_MAX);
             assertThat(ScanMerge.merge(request, ScanPage.EMPTY, page)).isEqualTo(page);
             assertThat(page.cursor(false)).isEmpty();
         }
@@ -175,9 +177,9 @@ class KvScanTest {
         try (KvFixture kv = new KvFixture()) {
             kv.one(KvFixture.put("a", "1"));
             ScanRequest all = new ScanRequest("", "", "", 10, false, false, Optional.empty());
-            assertThat(kv.shard.scan(all, 1_000).items()).hasSize(1);
+            assertThat(kv.shard.reader().scan(all, 1_000).items()).hasSize(1);
             assertThat(kv.shard.isReadyToInstall()).isTrue();
-            assertThatThrownBy(() -> kv.shard.scan(all, 1_000)).hasMessageContaining("replaced");
+            assertThatThrownBy(() -> kv.shard.reader().scan(all, 1_000)).hasMessageContaining("replaced");
             assertThat(kv.value("a")).isEqualTo("1");
         }
     }

@@ -53,8 +53,8 @@ class KvVerifyTest {
             }
             kv.shard.endOfTurn();
             follower.endOfTurn();
-            try (KvView one = kv.shard.takeVerification().orElseThrow();
-                    KvView other = follower.takeVerification().orElseThrow()) {
+            try (KvView one = kv.shard.reader().takeVerification().orElseThrow();
+                    KvView other = follower.reader().takeVerification().orElseThrow()) {
                 assertThat(one.index()).isEqualTo(verifyAt + 2).isEqualTo(other.index());
                 assertThat(one.revision()).isEqualTo(other.revision());
                 StateChecksum sum = one.checksum(bytes -> {});
@@ -78,8 +78,8 @@ class KvVerifyTest {
                     List.of()));
             kv.shard.apply(verify(2));
             other.apply(verify(2));
-            try (KvView one = kv.shard.takeVerification().orElseThrow();
-                    KvView two = other.takeVerification().orElseThrow()) {
+            try (KvView one = kv.shard.reader().takeVerification().orElseThrow();
+                    KvView two = other.reader().takeVerification().orElseThrow()) {
                 assertThat(one.checksum(bytes -> {}).checksum())
                         .isNotEqualTo(two.checksum(bytes -> {}).checksum());
             }
@@ -98,11 +98,11 @@ class KvVerifyTest {
                 kv.shard.endOfTurn();
             }
             assertThat(kv.shard.checksum().checksum()).isEqualTo(before.checksum());
-            assertThat(kv.shard.revision()).isEqualTo(1);
-            try (KvView first = kv.shard.takeVerification().orElseThrow()) {
+            assertThat(kv.shard.reader().revision()).isEqualTo(1);
+            try (KvView first = kv.shard.reader().takeVerification().orElseThrow()) {
                 assertThat(first.index()).isEqualTo(2);
             }
-            assertThat(kv.shard.takeVerification()).isEqualTo(Optional.empty());
+            assertThat(kv.shard.reader().takeVerification()).isEqualTo(Optional.empty());
         }
     }
 

@@ -113,13 +113,14 @@ final class LeaderAtLimits {
 
     /** Regression: this entry ended every store, again at each restart. A watch must be able to read its events, too. */
     private void applyTheDeletionOfAnOldLeader() throws IOException {
-        long before = kv.shard.revision();
+        long before = kv.shard.reader().revision();
 
         apply(List.of(submission(KeyspaceCommand.newBuilder().setDeleteRange(CommandsAtLimits.deletion()))));
 
         int seen = 0;
         while (seen < 50_000) {
-            List<HistoryEvent> part = kv.shard.history(before + seen, 1 << 20).after(before + seen);
+            List<HistoryEvent> part =
+                    kv.shard.reader().history(before + seen, 1 << 20).after(before + seen);
             assertThat(part).hasSizeBetween(1, 10_000);
             assertThat(part.getFirst().key()).isEqualTo(data.key(seen));
             seen += part.size();
@@ -150,6 +151,7 @@ final class LeaderAtLimits {
 
     private void propose(RequestCase kind) throws IOException {
         long revision = kv.shard
+                .reader()
                 .keyspaces()
                 .get(data.keyspace)
                 .map(VisibleKeyspaces.Seen::revision)

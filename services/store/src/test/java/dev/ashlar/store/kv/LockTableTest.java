@@ -83,7 +83,7 @@ class LockTableTest {
         lock("a");
         kv.nowMs += TTL_MS - 1;
         assertThat(lock("a")).isEqualTo(new KvResult.LockHeld(1, false));
-        assertThat(kv.shard.revision()).isEqualTo(1);
+        assertThat(kv.shard.reader().revision()).isEqualTo(1);
         kv.nowMs += TTL_MS - 1;
         assertThat(lock("b")).isEqualTo(new KvResult.LockRefused("a", 1, 1));
     }
@@ -144,14 +144,14 @@ class LockTableTest {
     void expiryComesThroughTheLogAndNeverBeforeItsTime() throws IOException {
         lock("a");
         long end = kv.nowMs + TTL_MS;
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(end);
-        assertThat(kv.shard.dueExpiries(end - 1, 10)).isEmpty();
-        assertThat(kv.shard.dueExpiries(end, 10)).containsExactly(new KvCommand.ExpireLock("l", 1));
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(end);
+        assertThat(kv.shard.reader().dueExpiries(end - 1, 10)).isEmpty();
+        assertThat(kv.shard.reader().dueExpiries(end, 10)).containsExactly(new KvCommand.ExpireLock("l", 1));
         // A leader with a wrong clock proposes the expiry early, which does nothing.
         assertThat(kv.one(new KvCommand.ExpireLock("l", 1))).isInstanceOf(KvResult.PreconditionFailed.class);
         kv.nowMs = end;
         assertThat(kv.one(new KvCommand.ExpireLock("l", 1))).isEqualTo(new KvResult.Deleted(2));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
         assertThat(kv.one(new KvCommand.ExpireLock("l", 1))).isEqualTo(new KvResult.NotFound());
     }
 

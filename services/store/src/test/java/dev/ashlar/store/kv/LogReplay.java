@@ -11,7 +11,8 @@ import java.util.List;
 import dev.ashlar.raft.LogEntry;
 /**
  * Applies a log that {@link LeaderAtLimits} has written, and prints the checksum. It uses only classes that release 0.2.0 has,
- * so with the jars of that release and a large heap it gives the checksums that {@link ApplyAtLimitsTest} expects.
+ * so with the main and test classes of that release, and a large heap,
+ * it gives the checksums that {@link ApplyAtLimitsTest} expects.
  */
 final class LogReplay {
     private LogReplay() {}

@@ -34,7 +34,7 @@ class MigrationQuotaTest {
                 kv.one(KvFixture.put("key", "v".repeat(3_000) + i));
             }
 
-            assertThat(new MigrationQuota().isReached(kv.shard)).isEqualTo(isReached);
+            assertThat(new MigrationQuota().isReached(kv.shard.reader())).isEqualTo(isReached);
         }
     }
 }

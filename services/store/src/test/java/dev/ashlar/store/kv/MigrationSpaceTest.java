@@ -26,25 +26,25 @@ class MigrationSpaceTest {
     void aShardNeedsTwiceItsSizeUntilItsMigrationHasBegun() throws IOException {
         long twice = 2 * kv.shard.fileBytes();
 
-        assertThat(MigrationSpace.shortage(kv.shard, true, twice - 1)).isPresent();
-        assertThat(MigrationSpace.shortage(kv.shard, true, twice)).isEmpty();
+        assertThat(MigrationSpace.shortage(kv.shard.reader(), true, twice - 1)).isPresent();
+        assertThat(MigrationSpace.shortage(kv.shard.reader(), true, twice)).isEmpty();
 
         kv.etcd(KvFixture.migration(true));
 
-        assertThat(MigrationSpace.shortage(kv.shard, true, 0)).isEmpty();
+        assertThat(MigrationSpace.shortage(kv.shard.reader(), true, 0)).isEmpty();
     }
 
     @Test
     void theValuesOfAMirrorNeedNoSpace() throws IOException {
         kv.join();
 
-        assertThat(MigrationSpace.shortage(kv.shard, true, -1)).isEmpty();
+        assertThat(MigrationSpace.shortage(kv.shard.reader(), true, -1)).isEmpty();
     }
 
     /** The coordinators refuse to finalize while a replica reports anything here. */
     @Test
     void beforeFinalizeOnlyAnObstacleIsReported() {
-        assertThat(kv.shard.keyTable().format(3, "")).isEqualTo(new ShardFormat(3, ""));
-        assertThat(kv.shard.keyTable().format(3, "no space")).isEqualTo(new ShardFormat(3, "waits: no space"));
+        assertThat(kv.shard.reader().keyTable().format(3, "")).isEqualTo(new ShardFormat(3, ""));
+        assertThat(kv.shard.reader().keyTable().format(3, "no space")).isEqualTo(new ShardFormat(3, "waits: no space"));
     }
 }

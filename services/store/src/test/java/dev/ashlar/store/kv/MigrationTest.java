@@ -60,11 +60,12 @@ class MigrationTest {
                 throw new AssertionError("failed: " + failure);
             }
         };
-        long before = kv.shard.revision();
+        long before = kv.shard.reader().revision();
         kv.run(entry.stream()
                 .map(submission -> new KvSubmission(submission.envelope(), record))
                 .toList());
-        results.add(Arrays.toString(kv.shard.history(before, Integer.MAX_VALUE).encode()));
+        results.add(Arrays.toString(
+                kv.shard.reader().history(before, Integer.MAX_VALUE).encode()));
         return results;
     }
 
@@ -89,11 +90,12 @@ class MigrationTest {
                 }
                 assertThat(run(migrated, entries.get(i))).as("entry %d", i).isEqualTo(run(old, entries.get(i)));
                 if (i % 10 == 0) {
-                    assertThat(migrated.shard.itemsChecksum()).isEqualTo(old.shard.itemsChecksum());
-                    assertThat(migrated.shard.dueExpiries(Long.MAX_VALUE, 100))
-                            .isEqualTo(old.shard.dueExpiries(Long.MAX_VALUE, 100));
+                    assertThat(migrated.shard.reader().itemsChecksum())
+                            .isEqualTo(old.shard.reader().itemsChecksum());
+                    assertThat(migrated.shard.reader().dueExpiries(Long.MAX_VALUE, 100))
+                            .isEqualTo(old.shard.reader().dueExpiries(Long.MAX_VALUE, 100));
                 }
-                assertThat(migrated.shard.keyTable().isComplete()).isEqualTo(i >= 130);
+                assertThat(migrated.shard.reader().keyTable().isComplete()).isEqualTo(i >= 130);
             }
         }
     }
@@ -127,7 +129,7 @@ class MigrationTest {
             }
             follower.endOfTurn();
 
-            assertThat(kv.shard.keyTable().isComplete()).isTrue();
+            assertThat(kv.shard.reader().keyTable().isComplete()).isTrue();
             assertThat(follower.checksum()).isEqualTo(kv.shard.checksum());
             follower.close();
         }
@@ -146,16 +148,17 @@ class MigrationTest {
                 }
                 follower.install(received);
             }
-            assertThat(follower.keyTable().row().orElseThrow().getKeysMoved()).isBetween(1L, FILLERS - 1L);
+            assertThat(follower.reader().keyTable().row().orElseThrow().getKeysMoved())
+                    .isBetween(1L, FILLERS - 1L);
 
-            while (!kv.shard.keyTable().isComplete()) {
+            while (!kv.shard.reader().keyTable().isComplete()) {
                 kv.etcd(KvFixture.migration(true));
                 follower.apply(new LogEntry(kv.index, kv.log.getLast().commands(), List.of()));
             }
             follower.endOfTurn();
 
             assertThat(follower.checksum()).isEqualTo(kv.shard.checksum());
-            assertThat(follower.itemsChecksum().items()).isEqualTo(FILLERS);
+            assertThat(follower.reader().itemsChecksum().items()).isEqualTo(FILLERS);
         }
     }
 
@@ -175,7 +178,7 @@ class MigrationTest {
 
             assertThat(((DeleteRangeResponse) kv.etcd(count).answer()).getDeleted())
                     .isEqualTo(FILLERS);
-            assertThat(kv.shard.itemsChecksum().items()).isZero();
+            assertThat(kv.shard.reader().itemsChecksum().items()).isZero();
         }
     }
 
@@ -188,11 +191,11 @@ class MigrationTest {
                     .setPut(PutRequest.newBuilder()
                             .setKey(ByteString.copyFromUtf8("grows"))
                             .setValue(ByteString.copyFrom(new byte[Limits.VALUE_BYTES_MAX + 1]))));
-            assertThat(kv.shard.get("grows")).isEmpty();
+            assertThat(kv.shard.reader().get("grows")).isEmpty();
 
             kv.etcd(KvFixture.migration(true));
 
-            Item item = kv.shard.get("grows").orElseThrow();
+            Item item = kv.shard.reader().get("grows").orElseThrow();
             assertThat(item.value()).hasSize(Limits.VALUE_BYTES_MAX + 1);
             assertThat(item.revision()).isGreaterThan(first);
             assertThat(kv.one(KvFixture.put("grows", "x", new Precondition.AtRevision(item.revision()), 0)))
@@ -211,7 +214,7 @@ class MigrationTest {
                     .setRestoration(part.addRows(SavedRow.newBuilder().setRevision(1))));
             kv.etcd(KvFixture.migration(true));
 
-            assertThat(kv.shard.keyTable().isComplete()).isTrue();
+            assertThat(kv.shard.reader().keyTable().isComplete()).isTrue();
         }
     }
 
@@ -224,7 +227,8 @@ class MigrationTest {
 
             kv.apply(KvFixture.put("y", "small"), KvFixture.delete("z"));
 
-            assertThat(kv.shard.keyspaces().get(0).orElseThrow().bytes()).isLessThan(1 << 20);
+            assertThat(kv.shard.reader().keyspaces().get(0).orElseThrow().bytes())
+                    .isLessThan(1 << 20);
             assertThat(kv.value("y") + " " + kv.value("z")).isEqualTo("small absent");
         }
     }

@@ -48,7 +48,7 @@ class NarrowRangeTest {
 
     private KvResult delete(KvCommand.DeleteRange range, String idempotencyKey) throws IOException {
         List<KvResult> results = new ArrayList<>();
-        kv.run(List.of(submission(range, kv.shard.rangeKeys(range), kv.nowMs, idempotencyKey, results)));
+        kv.run(List.of(submission(range, kv.shard.reader().rangeKeys(range), kv.nowMs, idempotencyKey, results)));
         return results.getFirst();
     }
 
@@ -132,18 +132,20 @@ class NarrowRangeTest {
     @Test
     void applyingItPassesOverNoRowsThatWereDeletedAroundItsKeys() throws IOException {
         try (ShardOfTombstones large = new ShardOfTombstones(kv, "p/0300500x")) {
-            long searchNanos = ShardOfTombstones.cpuNanos(() -> large.shard.rangeKeys(ALL));
+            long searchNanos =
+                    ShardOfTombstones.cpuNanos(() -> large.shard.reader().rangeKeys(ALL));
             long oneKeyNanos = applyNanos(large, "one key");
             long noKeyNanos = applyNanos(large, "no key");
 
-            assertThat(large.shard.get("p/0300500x")).isEmpty();
+            assertThat(large.shard.reader().get("p/0300500x")).isEmpty();
             assertThat(oneKeyNanos).isLessThan(searchNanos / 3);
             assertThat(noKeyNanos).isLessThan(searchNanos / 3);
         }
     }
 
     private long applyNanos(ShardOfTombstones large, String idempotencyKey) throws IOException {
-        KvSubmission range = submission(ALL, large.shard.rangeKeys(ALL), kv.nowMs, idempotencyKey, new ArrayList<>());
+        KvSubmission range =
+                submission(ALL, large.shard.reader().rangeKeys(ALL), kv.nowMs, idempotencyKey, new ArrayList<>());
         return ShardOfTombstones.cpuNanos(() -> large.apply(List.of(range)));
     }
 }

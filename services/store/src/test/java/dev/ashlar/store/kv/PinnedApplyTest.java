@@ -47,7 +47,7 @@ class PinnedApplyTest {
             for (List<KvSubmission> entry : new Samples(seed, format).entries(ENTRIES, NOBODY)) {
                 kv.run(entry);
             }
-            assertThat(kv.shard.revision() + " "
+            assertThat(kv.shard.reader().revision() + " "
                             + Long.toHexString(kv.shard.checksum().checksum()))
                     .as("see the comment of this class before you write another number here")
                     .isEqualTo(revision + " " + checksum);

@@ -21,7 +21,7 @@ class RaiseTest {
             assertThat(kv.one(new KvCommand.Lock("l", "me", 5_000))).isEqualTo(new KvResult.LockHeld(1_002, true));
             kv.reopen();
             assertThat(kv.one(RAISE)).as("repeated").isEqualTo(new KvResult.Raised(1_002));
-            assertThat(kv.shard.history(1_000, 1 << 20).after(1_000)).hasSize(2);
+            assertThat(kv.shard.reader().history(1_000, 1 << 20).after(1_000)).hasSize(2);
         }
     }
 
@@ -35,13 +35,13 @@ class RaiseTest {
                             new KvResult.Written(2, false),
                             new KvResult.Raised(1_000),
                             new KvResult.Written(1_001, true));
-            assertThat(kv.shard.history(1, 1 << 20).compacted()).isTrue();
-            assertThat(kv.shard.history(1_000, 1 << 20).after(1_000)).hasSize(1);
+            assertThat(kv.shard.reader().history(1, 1 << 20).compacted()).isTrue();
+            assertThat(kv.shard.reader().history(1_000, 1 << 20).after(1_000)).hasSize(1);
             assertThat(kv.value("a")).isEqualTo("2");
             for (int i = 0; i < 10_000; i += 100) {
                 kv.apply(KvFixture.put("a", "v" + i));
             }
-            assertThat(kv.shard.history(1_000, 1 << 20).after(1_000)).hasSize(101);
+            assertThat(kv.shard.reader().history(1_000, 1 << 20).after(1_000)).hasSize(101);
         }
     }
 
@@ -55,7 +55,7 @@ class RaiseTest {
                     .isInstanceOfSatisfying(KvResult.Rejected.class, refused -> assertThat(refused.code())
                             .isEqualTo(ErrorCode.CONFLICT));
             assertThat(kv.one(KvFixture.put("a", "v"))).isEqualTo(new KvResult.Written(601, false));
-            assertThat(kv.shard.history(0, 1 << 20).compacted()).isFalse();
+            assertThat(kv.shard.reader().history(0, 1 << 20).compacted()).isFalse();
         }
     }
 

@@ -37,7 +37,7 @@ class RangeDeleteTest {
         kv.apply(
                 KvFixture.put("a", "0"), KvFixture.put("a/1", "1"), KvFixture.put("a/2", "2"), KvFixture.put("b", "3"));
         assertThat(kv.one(range("a/"))).isEqualTo(new KvResult.RangeDeleted(2, 4, ""));
-        assertThat(kv.shard.revision()).isEqualTo(6);
+        assertThat(kv.shard.reader().revision()).isEqualTo(6);
         assertThat(kv.value("a")).isEqualTo("0");
         assertThat(kv.value("a/1")).isEqualTo("absent");
         assertThat(kv.value("b")).isEqualTo("3");
@@ -113,6 +113,6 @@ class RangeDeleteTest {
     void keysWithATtlLeaveNoExpiryBehind() throws IOException {
         kv.apply(KvFixture.put("t/1", "v", Precondition.NONE, 5_000));
         kv.one(range("t/"));
-        assertThat(kv.shard.nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(kv.shard.reader().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
     }
 }

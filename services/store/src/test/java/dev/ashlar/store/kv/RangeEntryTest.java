@@ -56,7 +56,7 @@ class RangeEntryTest {
                 KvFixture.put("p/2", "x"),
                 KvFixture.put("p/3", "x"),
                 KvFixture.put("q", "x"));
-        RangeKeys found = kv.shard.rangeKeys(ALL);
+        RangeKeys found = kv.shard.reader().rangeKeys(ALL);
         kv.apply(KvFixture.put("p/2", "y"), KvFixture.delete("p/3"), KvFixture.put("p/4", "y"));
 
         assertThat(apply(found)).isEqualTo(new KvResult.RangeDeleted(1, 4, ""));
@@ -71,14 +71,15 @@ class RangeEntryTest {
     void applyingItDoesNotPassOverRowsThatWereDeletedBefore() throws IOException {
         try (ShardOfTombstones large = new ShardOfTombstones(kv, "p/last")) {
             // Only the first search is sure to meet the tombstones, since it has them compacted.
-            long searchNanos = ShardOfTombstones.cpuNanos(() -> large.shard.rangeKeys(ALL));
-            RangeKeys found = large.shard.rangeKeys(ALL);
+            long searchNanos =
+                    ShardOfTombstones.cpuNanos(() -> large.shard.reader().rangeKeys(ALL));
+            RangeKeys found = large.shard.reader().rangeKeys(ALL);
             assertThat(found.deletions()).hasSize(1);
             RangeEntry entry = new RangeEntry(found, 1, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
 
             long applyNanos = ShardOfTombstones.cpuNanos(() -> large.apply(entry.parts()));
 
-            assertThat(large.shard.get("p/last")).isEmpty();
+            assertThat(large.shard.reader().get("p/last")).isEmpty();
             assertThat(applyNanos).isLessThan(searchNanos / 3);
         }
     }
@@ -92,10 +93,12 @@ class RangeEntryTest {
         }
         kv.apply(puts.toArray(KvCommand[]::new));
 
-        KvResult.RangeDeleted first = (KvResult.RangeDeleted) apply(kv.shard.rangeKeys(ALL));
+        KvResult.RangeDeleted first =
+                (KvResult.RangeDeleted) apply(kv.shard.reader().rangeKeys(ALL));
         kv.apply(KvFixture.put("p/late", "late"));
-        KvResult.RangeDeleted second = (KvResult.RangeDeleted) apply(kv.shard.rangeKeys(after(first)));
-        KvResult third = apply(kv.shard.rangeKeys(after(second)));
+        KvResult.RangeDeleted second =
+                (KvResult.RangeDeleted) apply(kv.shard.reader().rangeKeys(after(first)));
+        KvResult third = apply(kv.shard.reader().rangeKeys(after(second)));
 
         assertThat(first.deleted() + second.deleted()).isEqualTo(2L * Limits.RANGE_DELETE_KEYS_MAX);
         assertThat(third).isEqualTo(new KvResult.RangeDeleted(5, keys, ""));
@@ -111,7 +114,7 @@ class RangeEntryTest {
     void otherReplicasApplyTheSame() throws IOException {
         kv.apply(KvFixture.put("p/1", "x"), KvFixture.put("p/2", "x"));
         RangeEntry entry =
-                new RangeEntry(kv.shard.rangeKeys(ALL), 2, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
+                new RangeEntry(kv.shard.reader().rangeKeys(ALL), 2, kv.nowMs, KeyspaceRef.KEY_TABLE, KvCallback.NOBODY);
         try (KvStateMachine follower = kv.open("follower")) {
             KvSubmission one = kv.submission(KvFixture.put("p/1", "x"), Optional.empty(), new ArrayList<>());
             KvSubmission two = kv.submission(KvFixture.put("p/2", "x"), Optional.empty(), new ArrayList<>());

@@ -31,7 +31,7 @@ class ReadingTxnTest {
     }
 
     private void assertSame(KvCommand.Txn txn) throws IOException {
-        KvResult read = kv.shard.read(txn);
+        KvResult read = kv.shard.reader().read(txn);
         assertThat(read).usingRecursiveComparison().isEqualTo(kv.one(txn));
     }
 
@@ -63,7 +63,8 @@ class ReadingTxnTest {
                 new TxnOp.Get("v2"),
                 new TxnOp.Get("v3"),
                 new TxnOp.Get("v4"));
-        assertThat(kv.shard.read(new KvCommand.Txn(List.of(), all, List.of()))).isInstanceOf(KvResult.Rejected.class);
+        assertThat(kv.shard.reader().read(new KvCommand.Txn(List.of(), all, List.of())))
+                .isInstanceOf(KvResult.Rejected.class);
         assertSame(new KvCommand.Txn(List.of(), all, List.of()));
     }
 }

@@ -34,7 +34,7 @@ class ShardCostsTest {
     @BeforeEach
     void writeTwentyKeys() throws IOException {
         kv = new KvFixture();
-        costs = new ShardCosts(kv.shard, DELETION_BYTES_MAX);
+        costs = new ShardCosts(kv.shard.reader(), DELETION_BYTES_MAX);
         for (int i = 0; i < 20; i++) {
             kv.etcd(put(i, 1));
         }

@@ -58,14 +58,16 @@ class ShardKeysTest {
                         everything))
                 .extracting(result -> ((KvResult.Rejected) result).code())
                 .containsOnly(ErrorCode.RESTORING);
-        assertRefused(() -> kv.shard.scan(ALL, 1 << 20));
-        assertRefused(() -> kv.shard.read(READ));
-        assertRefused(() -> kv.shard.rangeKeys(everything));
-        assertThat(kv.shard.keyTable().isClosed()).isTrue();
+        assertRefused(() -> kv.shard.reader().scan(ALL, 1 << 20));
+        assertRefused(() -> kv.shard.reader().read(READ));
+        assertRefused(() -> kv.shard.reader().rangeKeys(everything));
+        assertThat(kv.shard.reader().keyTable().isClosed()).isTrue();
 
         kv.one(OPEN);
 
-        assertThat(kv.shard.scan(ALL, 1 << 20).items()).extracting(Item::key).containsExactly("a");
+        assertThat(kv.shard.reader().scan(ALL, 1 << 20).items())
+                .extracting(Item::key)
+                .containsExactly("a");
         assertThat(kv.value("a")).isEqualTo("saved");
     }
 
@@ -80,12 +82,12 @@ class ShardKeysTest {
                 assertThat(refused.code()).isEqualTo(ErrorCode.CONFLICT);
                 assertThat(refused.detail()).contains("--resume");
             });
-            assertThat(shard.shard.keyTable().isClosed()).isTrue();
+            assertThat(shard.shard.reader().keyTable().isClosed()).isTrue();
 
             shard.etcd(restoration(SavedRow.newBuilder().setRevision(2)));
             shard.one(OPEN);
 
-            assertThat(shard.shard.keyTable().isClosed()).isFalse();
+            assertThat(shard.shard.reader().keyTable().isClosed()).isFalse();
         }
     }
 
@@ -97,7 +99,7 @@ class ShardKeysTest {
         restoreLeasedKey();
 
         assertThat(kv.value("leader")).isEqualTo("n1");
-        assertThat(kv.shard.get("leader").orElseThrow().expiresAtMs()).isEqualTo(kv.nowMs + 9_000);
+        assertThat(kv.shard.reader().get("leader").orElseThrow().expiresAtMs()).isEqualTo(kv.nowMs + 9_000);
     }
 
     private void restoreLeasedKey() throws IOException {
@@ -154,12 +156,12 @@ class ShardKeysTest {
         assertThat(kv.apply(KvFixture.put("c", "early"), KvFixture.put("c", "saved", Precondition.RESTORED, 0), OPEN))
                 .extracting(result -> ((KvResult.Rejected) result).code())
                 .containsExactly(ErrorCode.RESTORING, ErrorCode.RESTORING, ErrorCode.CONFLICT);
-        assertRefused(() -> kv.shard.scan(ALL, 1 << 20));
+        assertRefused(() -> kv.shard.reader().scan(ALL, 1 << 20));
         assertThatThrownBy(this::backUp).hasMessageContaining("ashlar migrate");
 
         copy(Keyspaces.DEFAULT, CopyStep.Kind.CUTOVER);
 
-        assertThat(kv.shard.scan(ALL, 1 << 20).items())
+        assertThat(kv.shard.reader().scan(ALL, 1 << 20).items())
                 .extracting(Item::revision)
                 .containsExactly(1L, 2L);
         assertThat(kv.value("b")).isEqualTo("b".repeat(2_000));
@@ -173,10 +175,10 @@ class ShardKeysTest {
         copy(Keyspaces.DEFAULT, CopyStep.Kind.WRITE, "a");
 
         copy(Keyspaces.DEFAULT, CopyStep.Kind.DISCARD);
-        assertThat(kv.shard.keyTable().isClosed()).isTrue();
+        assertThat(kv.shard.reader().keyTable().isClosed()).isTrue();
         copy(Keyspaces.DEFAULT, CopyStep.Kind.DISCARD);
 
-        assertThat(kv.shard.scan(ALL, 1 << 20).items()).isEmpty();
+        assertThat(kv.shard.reader().scan(ALL, 1 << 20).items()).isEmpty();
         assertThat(kv.one(KvFixture.put("a", "mine"))).isEqualTo(new KvResult.Written(3, true));
     }
 
@@ -214,7 +216,7 @@ class ShardKeysTest {
     /** The bytes of the shard's section, as text. */
     private String backUp() throws IOException {
         ByteArrayOutputStream section = new ByteArrayOutputStream();
-        try (KvView view = kv.shard.view()) {
+        try (KvView view = kv.shard.reader().view()) {
             ShardExport.write(view, 0, new ShardExport.Form(false, false), section);
         }
         return section.toString(StandardCharsets.ISO_8859_1);

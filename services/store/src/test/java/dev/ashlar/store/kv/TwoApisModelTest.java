@@ -94,7 +94,7 @@ class TwoApisModelTest {
         }
 
         int steps = 0;
-        for (; !kv.shard.keyTable().isComplete(); steps++) {
+        for (; !kv.shard.reader().keyTable().isComplete(); steps++) {
             kv.etcd(KvFixture.migration(true));
             for (int i = 0; i < 12; i++) {
                 command();
@@ -219,7 +219,7 @@ class TwoApisModelTest {
                 .filter(name -> name.startsWith(range.prefix()))
                 .toList();
         names.forEach(model::delete);
-        RangeKeys found = kv.shard.rangeKeys(range);
+        RangeKeys found = kv.shard.reader().rangeKeys(range);
         KvResult result =
                 kv.one(random.nextBoolean() ? NarrowRange.of(range, found) : new KvCommand.DeleteKeys(found.keys()));
         assertThat(((KvResult.RangeDeleted) result).deleted()).isEqualTo(names.size());
@@ -230,7 +230,7 @@ class TwoApisModelTest {
                 .filter(name -> model.keys.get(name).expiresAtMs() != 0)
                 .filter(name -> model.keys.get(name).expiresAtMs() <= kv.nowMs)
                 .toList();
-        List<KvCommand> proposed = kv.shard.dueExpiries(kv.nowMs, 100);
+        List<KvCommand> proposed = kv.shard.reader().dueExpiries(kv.nowMs, 100);
         assertThat(proposed)
                 .containsExactlyInAnyOrderElementsOf(due.stream()
                         .map(name -> new KvCommand.Expire(name, model.etagOf(name)))
@@ -371,15 +371,15 @@ class TwoApisModelTest {
     }
 
     private void checkReads() throws IOException {
-        assertThat(kv.shard.revision()).isEqualTo(model.etag());
+        assertThat(kv.shard.reader().revision()).isEqualTo(model.etag());
         assertThat(kv.etcdRevision()).isEqualTo(model.revision);
         String name = textName();
-        assertThat(kv.shard.get(name).map(TwoApisModelTest::text).orElse("absent"))
+        assertThat(kv.shard.reader().get(name).map(TwoApisModelTest::text).orElse("absent"))
                 .isEqualTo(model.item(name));
 
         boolean reverse = random.nextBoolean();
         ScanRequest all = new ScanRequest("", "", "", Limits.SCAN_LIMIT_MAX, reverse, false, Optional.empty());
-        assertThat(kv.shard.scan(all, 1 << 20).items().stream()
+        assertThat(kv.shard.reader().scan(all, 1 << 20).items().stream()
                         .map(TwoApisModelTest::text)
                         .toList())
                 .isEqualTo(reverse ? model.items().reversed() : model.items());
@@ -397,15 +397,15 @@ class TwoApisModelTest {
                 .setRangeEnd(bytes("\0"))
                 .setRevision(revision)
                 .build();
-        Applied applied = kv.shard.readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.range(all));
+        Applied applied = kv.shard.reader().readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.range(all));
         return ((RangeResponse) applied.answer())
                 .getKvsList().stream().map(TwoApisModelTest::text).toList();
     }
 
     private void checkKvWatch() throws IOException {
         // The fixture's history is short.
-        watchedEtag = Math.max(watchedEtag, kv.shard.historyFirst() - 1);
-        List<String> events = kv.shard.history(watchedEtag, Integer.MAX_VALUE).after(watchedEtag).stream()
+        watchedEtag = Math.max(watchedEtag, kv.shard.reader().historyFirst() - 1);
+        List<String> events = kv.shard.reader().history(watchedEtag, Integer.MAX_VALUE).after(watchedEtag).stream()
                 .map(event -> event.kind() + " "
                         + event.item().map(TwoApisModelTest::text).orElse(event.key()))
                 .toList();
@@ -416,7 +416,7 @@ class TwoApisModelTest {
     private void checkEtcdWatch() throws IOException {
         ChangeQuery query = new ChangeQuery(watchedRevision + 1, 0, true, Integer.MAX_VALUE, false);
         List<String> events =
-                kv.shard.readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(query)).events().stream()
+                kv.shard.reader().readKeyspace(Keyspaces.DEFAULT, keyspace -> keyspace.changes(query)).events().stream()
                         .map(event -> event.getType() + " " + text(event.getKv())
                                 + (event.hasPrevKv() ? " after " + text(event.getPrevKv()) : ""))
                         .toList();

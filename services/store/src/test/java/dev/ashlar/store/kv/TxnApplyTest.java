@@ -107,7 +107,7 @@ class TxnApplyTest {
         KvResult first = kv.idempotent("once", txn);
         KvResult again = kv.idempotent("once", txn);
         assertThat(KvFrames.result(again)).isEqualTo(KvFrames.result(first));
-        assertThat(kv.shard.revision()).isEqualTo(2);
+        assertThat(kv.shard.reader().revision()).isEqualTo(2);
     }
 
     @Test

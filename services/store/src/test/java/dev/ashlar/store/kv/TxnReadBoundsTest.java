@@ -84,7 +84,7 @@ class TxnReadBoundsTest {
         KvResult done = kv.idempotent("id", txn);
         assertThat(done).isInstanceOf(KvResult.TxnDone.class);
         assertThat(KvFrames.result(kv.idempotent("id", txn))).isEqualTo(KvFrames.result(done));
-        assertThat(kv.shard.revision()).isEqualTo(3);
+        assertThat(kv.shard.reader().revision()).isEqualTo(3);
     }
 
     @Test

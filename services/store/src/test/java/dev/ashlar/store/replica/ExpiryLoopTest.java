@@ -48,8 +48,8 @@ class ExpiryLoopTest {
     void open() throws IOException {
         root = Files.createTempDirectory("expiry");
         kv = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), root.resolve("state"));
-        LeaderClock clock = new LeaderClock(kv::timeMs, () -> 1_800_000_000_000L, nanos::get);
-        replica = new Replica(0, SELF, group, kv, clock);
+        LeaderClock clock = new LeaderClock(kv.reader()::timeMs, () -> 1_800_000_000_000L, nanos::get);
+        replica = new Replica(0, SELF, group, kv.reader(), clock);
         loop = new ExpiryLoop(new Replicas() {
             @Override
             public List<Replica> all() {
@@ -78,8 +78,8 @@ class ExpiryLoopTest {
     @Test
     void oneRoundTakesAllThatIsDue() throws IOException {
         loop.round();
-        assertThat(kv.nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
-        assertThat(kv.revision()).isEqualTo(2 * KEYS);
+        assertThat(kv.reader().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
+        assertThat(kv.reader().revision()).isEqualTo(2 * KEYS);
     }
 
     @Test

@@ -46,7 +46,7 @@ class TimeGoesOnOverLeadersTest {
     void open() throws IOException {
         root = Files.createTempDirectory("time");
         kv = KvStateMachine.open(resources, new RowCache(), new Formats1To3(), root.resolve("state"));
-        clock = new LeaderClock(kv::timeMs, () -> 1_800_000_000_000L, nanos::get);
+        clock = new LeaderClock(kv.reader()::timeMs, () -> 1_800_000_000_000L, nanos::get);
     }
 
     @AfterEach
@@ -62,9 +62,9 @@ class TimeGoesOnOverLeadersTest {
     @Test
     void aTimeToLiveEndsHoweverOftenTheLeaderChanges() throws IOException {
         apply(put("k", TTL_MS));
-        long revision = kv.revision();
+        long revision = kv.reader().revision();
         long livedMs = 0;
-        while (kv.get("k").isPresent() && livedMs < 10 * TTL_MS) {
+        while (kv.reader().get("k").isPresent() && livedMs < 10 * TTL_MS) {
             livedMs += ROUND_MS;
             nanos.addAndGet(ROUND_MS * 1_000_000);
             if (livedMs % LEADS_MS == 0) {
@@ -75,14 +75,14 @@ class TimeGoesOnOverLeadersTest {
         assertThat(livedMs)
                 .as("never early; each leader may lose what it has not told")
                 .isBetween(TTL_MS, 2 * TTL_MS);
-        assertThat(kv.revision()).as("only the expiry is a mutation").isEqualTo(revision + 1);
+        assertThat(kv.reader().revision()).as("only the expiry is a mutation").isEqualTo(revision + 1);
     }
 
     @Test
     void aLockEndsTooAndEqualStampsAreFew() throws IOException {
         apply(new KvCommand.Lock("l", "me", TTL_MS));
         long livedMs = 0;
-        while (kv.nextExpiryMs() != Long.MAX_VALUE && livedMs < 10 * TTL_MS) {
+        while (kv.reader().nextExpiryMs() != Long.MAX_VALUE && livedMs < 10 * TTL_MS) {
             livedMs += ROUND_MS;
             nanos.addAndGet(ROUND_MS * 1_000_000);
             round();
@@ -95,20 +95,20 @@ class TimeGoesOnOverLeadersTest {
     void withoutATimeToLiveNothingIsWritten() throws IOException {
         apply(put("k", 0));
         nanos.addAndGet(TTL_MS * 1_000_000);
-        assertThat(ExpiryProposals.of(kv, clock.nowMs(term), 10)).isEmpty();
+        assertThat(ExpiryProposals.of(kv.reader(), clock.nowMs(term), 10)).isEmpty();
     }
 
     @Test
     void whoWritesTellsTheTimeAnyway() throws IOException {
         apply(put("k", TTL_MS));
         nanos.addAndGet(TTL_MS / 2 * 1_000_000);
-        assertThat(ExpiryProposals.of(kv, clock.nowMs(term), 10)).hasSize(1);
+        assertThat(ExpiryProposals.of(kv.reader(), clock.nowMs(term), 10)).hasSize(1);
         apply(put("other", 0));
-        assertThat(ExpiryProposals.of(kv, clock.nowMs(term), 10)).isEmpty();
+        assertThat(ExpiryProposals.of(kv.reader(), clock.nowMs(term), 10)).isEmpty();
     }
 
     private void round() throws IOException {
-        for (KvCommand proposed : ExpiryProposals.of(kv, clock.nowMs(term), 10)) {
+        for (KvCommand proposed : ExpiryProposals.of(kv.reader(), clock.nowMs(term), 10)) {
             apply(proposed);
         }
     }

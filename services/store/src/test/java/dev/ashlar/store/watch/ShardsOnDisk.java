@@ -75,7 +75,7 @@ final class ShardsOnDisk extends RowSource implements AutoCloseable {
             return CompletableFuture.failedFuture(new IOException("nobody answers"));
         }
         try {
-            HistoryRows rows = shards.get(shard).history(after, bytesMax);
+            HistoryRows rows = shards.get(shard).reader().history(after, bytesMax);
             if (busy && shard < shards.size() - 1) {
                 put(shard, "busy", new byte[0]);
             }

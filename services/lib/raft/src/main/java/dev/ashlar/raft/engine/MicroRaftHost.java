@@ -253,11 +253,6 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
         engine.onSync(listener);
     }
 
-    /** Size of the log segments on the disk, in bytes. */
-    public long logBytes() {
-        return log.bytesOnDisk();
-    }
-
     @Override
     public void onFrame(String fromNodeId, byte[] frame) {
         try {

@@ -156,11 +156,6 @@ public final class RocksResources implements AutoCloseable {
         return compactor;
     }
 
-    /** Used bytes of the cache, including memtables. Any thread. */
-    public long cacheUsedBytes() {
-        return cache.getUsage();
-    }
-
     /** Waits for running background work. All state machines must be closed before. */
     @Override
     public void close() {

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -326,11 +325,6 @@ public abstract class RocksStateMachine implements StateMachine {
         database.requestFlush();
     }
 
-    /** Why the last flush failed, or an empty string. Any thread. */
-    public final String flushFault() {
-        return database.durability().fault();
-    }
-
     // ---- snapshots
 
     @Override
@@ -365,27 +359,8 @@ public abstract class RocksStateMachine implements StateMachine {
      */
     public final StateChecksum checksum() throws IOException {
         try (StateView view = openView()) {
-            return checksum(view, bytes -> {});
+            return database.checksum(view, bytes -> {}, key -> {});
         }
-    }
-
-    /**
-     * Calculates the checksum of a view in parts, so that closing or replacing the state need not wait for it.
-     *
-     * @param pace receives the number of bytes after each part, and may wait in order to limit the rate
-     */
-    protected final StateChecksum checksum(StateView view, LongConsumer pace) throws IOException {
-        return checksum(view, pace, key -> {});
-    }
-
-    /** As {@link #checksum(StateView, LongConsumer)}, and passes the key of each row to {@code rowKeys}. */
-    protected final StateChecksum checksum(StateView view, LongConsumer pace, Consumer<byte[]> rowKeys)
-            throws IOException {
-        ChecksumWalk progress = new ChecksumWalk(StateFormat.APPLIED, rowKeys);
-        while (!progress.finished()) {
-            pace.accept(walk(view, progress::part));
-        }
-        return progress.result();
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
@@ -240,7 +241,7 @@ public final class StateDatabase {
     }
 
     /** Throws when the database is about to be closed or replaced: long work inside the guard should then end. */
-    void checkNotClosing() throws IOException {
+    public void checkNotClosing() throws IOException {
         if (guard.closing()) {
             throw new IOException("the state in " + directory.live() + " is being closed or replaced");
         }
@@ -313,12 +314,12 @@ public final class StateDatabase {
     }
 
     /** Size of the files that hold the flushed data. */
-    long fileBytes() throws IOException {
+    public long fileBytes() throws IOException {
         return callShort(rocks -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
     }
 
     /** Scans the written data. */
-    <T> T walk(RocksStateMachine.Walk<T> walk) throws IOException {
+    public <T> T walk(RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> walkInside(readOptions, walk));
     }
 
@@ -418,7 +419,7 @@ public final class StateDatabase {
     }
 
     /** Opens a view of the present state. */
-    StateView openView() throws IOException {
+    public StateView openView() throws IOException {
         long stamp = guard.enter();
         try {
             return views.open(opened());
@@ -441,6 +442,20 @@ public final class StateDatabase {
             checkOpen(view);
             return walkRange(low, high, options -> options.setSnapshot(view.snapshot()), walk);
         });
+    }
+
+    /**
+     * Calculates the checksum of a view in parts, so that closing or replacing the state need not wait for it.
+     *
+     * @param pace receives the number of bytes after each part, and may wait in order to limit the rate
+     * @param rowKeys receives the key of each row
+     */
+    public StateChecksum checksum(StateView view, LongConsumer pace, Consumer<byte[]> rowKeys) throws IOException {
+        ChecksumWalk progress = new ChecksumWalk(StateFormat.APPLIED, rowKeys);
+        while (!progress.finished()) {
+            pace.accept(walk(view, progress::part));
+        }
+        return progress.result();
     }
 
     private void checkOpen(StateView view) throws IOException {
@@ -584,7 +599,7 @@ public final class StateDatabase {
     }
 
     /** Damage found in the files since the database was opened, or an empty string. */
-    String damage() {
+    public String damage() {
         return damage;
     }
 }

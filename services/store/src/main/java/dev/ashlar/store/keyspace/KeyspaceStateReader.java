@@ -1,0 +1,102 @@
+package dev.ashlar.store.keyspace;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceList;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.etcd.state.KeyRead;
+import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.etcd.state.ResponseSize;
+import dev.ashlar.etcd.state.RowKeys;
+import dev.ashlar.etcd.state.Table;
+import dev.ashlar.raft.state.StateDatabase;
+import dev.ashlar.raft.state.StateView;
+
+/** Reads the keyspaces as their {@link KeyspaceStateMachine} has written them. Any thread except a virtual one. */
+public class KeyspaceStateReader implements KeyspaceReader {
+    protected final StateDatabase database;
+    private final VisibleKeyspaces visible;
+    private final Table newest;
+    private volatile Runnable listener = () -> {};
+
+    /** Whether the rows may be newer than {@link #visible} tells. */
+    private volatile boolean isWriting;
+
+    protected KeyspaceStateReader(StateDatabase database, VisibleKeyspaces visible) {
+        this.database = database;
+        this.visible = visible;
+        this.newest = new NewestRows(database);
+    }
+
+    void beginWrite() {
+        isWriting = true;
+    }
+
+    void endWrite() {
+        isWriting = false;
+        listener.run();
+    }
+
+    /** The rows as they are written at each moment, for any thread. */
+    protected final Table newestRows() {
+        return newest;
+    }
+
+    /** The rows of a view, for any thread. */
+    protected final Table rowsOf(StateView view) {
+        return new ViewedRows(database, view);
+    }
+
+    @Override
+    public final VisibleKeyspaces keyspaces() {
+        return visible;
+    }
+
+    @Override
+    public final void listenToKeyspaces(Runnable written) {
+        listener = written;
+    }
+
+    @Override
+    public final <T> T readKeyspace(int number, Read<T> read) throws IOException {
+        try (StateView view = database.openView()) {
+            return readKeyspace(view, number, read);
+        }
+    }
+
+    @Override
+    public final Applied readKey(int number, RangeRequest request) throws IOException {
+        // A view may have told a higher revision than the visible one, and no later answer may tell a lower one.
+        Optional<VisibleKeyspaces.Seen> seen =
+                isWriting ? Optional.empty() : visible.get(number).filter(VisibleKeyspaces.Seen::answers);
+        Optional<Applied> found =
+                seen.isEmpty() ? Optional.empty() : KeyRead.at(seen.get().revision(), newest, number, request);
+        return found.isPresent() ? found.get() : readKeyspace(number, keyspace -> keyspace.range(request));
+    }
+
+    @Override
+    public final long responseBytes(KeyspaceCommand command) throws IOException {
+        return ResponseSize.of(new BoundedRows(database), command);
+    }
+
+    @Override
+    public final CompletableFuture<Void> defragment(int number) {
+        RowKeys keys = new RowKeys(number);
+        return database.compactions().request(keys.first(), keys.last());
+    }
+
+    /** Runs a read on a view of the shard. */
+    public final <T> T readKeyspace(StateView view, int number, Read<T> read) throws IOException {
+        return read.from(Keyspace.view(rowsOf(view), number));
+    }
+
+    /** Reads the list of the keyspaces on a view of the shard. */
+    public final KeyspaceList readKeyspaces(StateView view) throws IOException {
+        return Keyspaces.list(rowsOf(view));
+    }
+}
