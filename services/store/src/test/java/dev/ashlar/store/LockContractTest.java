@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.raft.Command;
-import dev.ashlar.store.kv.KvCallback;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.KvSubmission;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.Listener;
 

@@ -18,11 +18,11 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.store.kv.Item;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.kv.row.Item;
 
 /**
  * Writes the items of a shard, then its keyspaces, as a section of a backup. What has expired, and what is left of a time to live, is told

@@ -24,6 +24,12 @@ import dev.ashlar.etcd.http.Origin;
 import dev.ashlar.etcd.server.EtcdServer;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
+import dev.ashlar.store.etcd.adapter.EtcdBackends;
+import dev.ashlar.store.etcd.admin.AutoCompaction;
+import dev.ashlar.store.etcd.admin.DeclaredKeyspaces;
+import dev.ashlar.store.etcd.local.KeysJoin;
+import dev.ashlar.store.etcd.metrics.CallRecorder;
+import dev.ashlar.store.etcd.metrics.KeyspaceMetrics;
 
 /** The port of etcd's API. It is open from the start of the store until its end. */
 @Singleton

@@ -2,7 +2,7 @@ package dev.ashlar.store.forward;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.raft.Command;
 
 /**

@@ -27,7 +27,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 
 /** Puts the access filter in front of all routes of the store, and says what they need. */

@@ -9,7 +9,7 @@ import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.Precondition;
 
 /**
  * {@code If-Match} and {@code If-None-Match} of one request, evaluated as RFC 9110, section 13, says. An ETag of ours

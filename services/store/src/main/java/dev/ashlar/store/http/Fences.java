@@ -9,8 +9,8 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.PercentDecoder;
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.row.Keys;
 
 /**
  * Which fences can be checked: those whose lock lives in the shard of the write, since one log then decides both. A

@@ -24,7 +24,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.Durations;
-import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.row.Keys;
 
 /**
  * One JSON object of a request, read as strictly as the query of a URL: a field that is not known, one that comes twice

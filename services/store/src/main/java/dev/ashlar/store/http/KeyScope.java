@@ -5,8 +5,8 @@ import java.util.Optional;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.etcd.call.Backend;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 
 /**
  * The keys that a request is about: those of {@code /v1/kv}, or those of the keyspace in its path. {@link KeyScopes} finds it.

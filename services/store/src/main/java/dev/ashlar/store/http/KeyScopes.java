@@ -22,10 +22,10 @@ import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.load.Load;
-import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.store.kv.KeyTableStatus;
-import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replicas;
 

@@ -25,10 +25,10 @@ import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.forward.RequestDeadlines;
-import dev.ashlar.store.kv.ContentTypes;
-import dev.ashlar.store.kv.Keys;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.KeyspaceWatches;
 

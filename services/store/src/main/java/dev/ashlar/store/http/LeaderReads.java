@@ -14,7 +14,7 @@ import io.vertx.core.http.HttpServerRequest;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.RequestDeadlines;
-import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;
 

@@ -25,8 +25,8 @@ import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Protocol;
 import dev.ashlar.store.forward.Result;
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KeyspaceRef;
 
 /**
  * One request for a key, on its way to exactly one answer: whoever comes second (a result after its deadline, a

@@ -16,7 +16,7 @@ import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.QueryString;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.audit.AccessLog;
 import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.http.RequestMetrics.Kind;

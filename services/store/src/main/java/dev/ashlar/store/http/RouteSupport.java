@@ -19,8 +19,8 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.PercentDecoder;
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 

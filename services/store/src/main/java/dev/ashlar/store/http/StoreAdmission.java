@@ -14,7 +14,7 @@ import io.vertx.ext.web.Router;
 import dev.ashlar.access.load.Admission;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.KeyspaceHeader;

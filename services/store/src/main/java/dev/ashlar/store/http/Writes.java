@@ -15,9 +15,9 @@ import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
 
 /**
  * Puts and deletions of one key, once they are known to be valid. The {@link LeaderClient} takes the command to the log

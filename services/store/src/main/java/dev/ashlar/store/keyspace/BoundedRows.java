@@ -3,7 +3,7 @@ package dev.ashlar.store.keyspace;
 import java.io.IOException;
 import java.util.Optional;
 
-import dev.ashlar.etcd.state.SlowScanException;
+import dev.ashlar.mvcc.SlowScanException;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
 /**

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntConsumer;
 
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.WritableKeyspace;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.WritableKeyspace;
 import dev.ashlar.raft.state.Compactions;
 /**
  * Finds the keyspaces that have shrunk enough for a compaction of their files. The database's own statistics count rows, so they

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RangeRequest;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.Keyspace;
 
 /** Reader of the local replica of the keyspaces. Any thread may use it except a virtual one. */
 public interface KeyspaceReader {

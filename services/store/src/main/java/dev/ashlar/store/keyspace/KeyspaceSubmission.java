@@ -8,9 +8,9 @@ import com.google.protobuf.CodedInputStream;
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.Command;
 
 /**

@@ -3,7 +3,7 @@ package dev.ashlar.store.keyspace;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 
-import dev.ashlar.etcd.state.Table;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
 /**

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import dev.ashlar.etcd.state.RowKeys;
-import dev.ashlar.etcd.state.Versions;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.Versions;
 
 /**
  * Cache of the short rows that commands have read lately, so that overwriting a key costs no read. The newest version of a key

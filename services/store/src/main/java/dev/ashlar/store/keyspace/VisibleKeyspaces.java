@@ -12,8 +12,8 @@ import org.jboss.logging.Logger;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceList;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.WritableKeyspace;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.WritableKeyspace;
 
 /** What readers can see of the keyspaces without a read. The applying thread writes it; any thread may read. */
 public final class VisibleKeyspaces {

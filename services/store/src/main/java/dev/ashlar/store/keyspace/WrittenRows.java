@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntSupplier;
 
-import dev.ashlar.etcd.state.RowKeys;
+import dev.ashlar.mvcc.RowKeys;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
 

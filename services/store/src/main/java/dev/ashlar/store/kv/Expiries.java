@@ -7,6 +7,10 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import org.rocksdb.RocksIterator;
 
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.row.ExpiryFront;
+import dev.ashlar.store.kv.row.Rows;
+
 /**
  * Search for keys and locks that expire, in the rows that are sorted by expiry time. It has no clock: the time is an
  * argument. Each search begins where no earlier row can be ({@link ExpiryFront}). Searches run on any thread except the

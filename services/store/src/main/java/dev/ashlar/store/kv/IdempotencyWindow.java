@@ -7,6 +7,14 @@ import java.util.Optional;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvEnvelope;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvResultCodec;
+import dev.ashlar.store.kv.row.ByteReader;
+import dev.ashlar.store.kv.row.ByteWriter;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
  * Idempotency window: the answers to requests with an idempotency key, so that a retry is applied once and gets the

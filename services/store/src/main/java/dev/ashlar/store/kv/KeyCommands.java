@@ -4,6 +4,15 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.row.ItemMeta;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.StoredKey;
+
 /**
  * The commands of {@code /v1/kv} that change keys, in any data format.
  *
@@ -100,7 +109,7 @@ final class KeyCommands implements TxnRun.Writes {
     /**
      * Finds and deletes keys in one step, for requests with an idempotency key and for leaders of earlier versions. The
      * search passes over any number of tombstones. So leaders leave out the ends of the range without keys
-     * ({@link NarrowRange}), and for requests without an idempotency key they propose a {@link RangeEntry}.
+     * ({@code NarrowRange}), and for requests without an idempotency key they propose a {@code RangeEntry}.
      */
     KvResult deleteRange(KvCommand.DeleteRange range) throws IOException {
         long boundary = range.boundary() == 0 ? store.revision() : range.boundary();

@@ -7,6 +7,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryRows;
+
 /**
  * The latest changes of a key, or of several, as far as the history of their shard still has them.
  *

@@ -3,6 +3,13 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.util.Optional;
 
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.RangeKeys;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
+
 /**
  * Reader of keys in the local replica: those of its key table, or those of a keyspace. The rules of {@link KvReader} apply. A
  * keyspace that cannot be used refuses a read with an {@link dev.ashlar.common.error.ApiException}.

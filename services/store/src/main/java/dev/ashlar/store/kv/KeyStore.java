@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.state.Applied;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.row.KeySource;
 
 /** Writer of the keys of a shard in the rows of one data format, for commands of both APIs. Applying thread only. */
 public interface KeyStore {
@@ -30,6 +32,6 @@ public interface KeyStore {
     /** Must be called after each command of {@code /v1/kv}. Its changes are one revision of etcd's API. */
     void endCommand() throws IOException;
 
-    /** Applies a command of etcd's API, or throws an {@link dev.ashlar.etcd.state.EtcdException}. */
+    /** Applies a command of etcd's API, or throws an {@link dev.ashlar.mvcc.EtcdException}. */
     Applied apply(KeyspaceCommand command) throws IOException;
 }

@@ -7,6 +7,18 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.RangeKeys;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
+import dev.ashlar.store.kv.scan.KvScan;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 /** Reads of the HTTP API in a keyspace that is not the key table. Each read has a view of its own. */
 record KeyspaceKeys(KeyspaceReader shard, KeyspaceRef keyspace) implements KeyReader {

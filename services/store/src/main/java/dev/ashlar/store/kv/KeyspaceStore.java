@@ -9,10 +9,15 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.MvccKeyspace;
-import dev.ashlar.etcd.state.WritableKeyspace;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.MvccKeyspace;
+import dev.ashlar.mvcc.WritableKeyspace;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.TableSource;
 
 /**
  * The keys of a keyspace that is not the key table, for one command of the HTTP API. The command writes the same rows as one of

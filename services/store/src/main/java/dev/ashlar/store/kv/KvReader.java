@@ -5,6 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.store.keyspace.KeyspaceReader;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.LockHolder;
+import dev.ashlar.store.kv.history.HistoryRows;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
  * Reader of the local replica of a shard in its current state. The caller has to know whether a read is linearizable
@@ -63,7 +69,7 @@ public interface KvReader extends KeyReader, KeyspaceReader {
     /** Opens a view of the shard's current state, for reading all of it. The caller must close it soon. */
     KvView view() throws IOException;
 
-    /** Returns the view of the shard at the last {@link VerifyCommand}, only once. The caller must close it. */
+    /** Returns the view of the shard at the last {@code VerifyCommand}, only once. The caller must close it. */
     Optional<KvView> takeVerification();
 
     /** Description of damaged bytes that were found on the disk; empty when there are none. Costs a volatile read. */

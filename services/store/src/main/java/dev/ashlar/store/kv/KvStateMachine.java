@@ -10,16 +10,28 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.DeletionSize;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.Retention;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.DeletionSize;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.Retention;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.KeyspaceStateMachine;
 import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.store.kv.command.CommandWeight;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvCommandCodec;
+import dev.ashlar.store.kv.command.KvEnvelope;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.ShardCosts;
+import dev.ashlar.store.kv.command.VerifyCommand;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.history.History;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
  * State machine for the keys of one shard, which applies the commands of the log.
@@ -229,7 +241,7 @@ public final class KvStateMachine extends KeyspaceStateMachine {
         return closed.isPresent() ? closed.get() : execute(envelope, keys.store(), keys.commands());
     }
 
-    /** {@link KeyspaceRef#check} has refused the commands that are not about keys. */
+    /** {@code KeyspaceRef.check} has refused the commands that are not about keys. */
     private KvResult executeInKeyspace(KvEnvelope envelope) throws IOException {
         KeyStore store;
         try {

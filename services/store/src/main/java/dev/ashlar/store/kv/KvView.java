@@ -12,12 +12,21 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.Keyspace;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.state.Hash64;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.raft.state.StateView;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.ItemMeta;
+import dev.ashlar.store.kv.row.KeyCounts;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.KvChecksum;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * View of a whole shard at one moment, which is read in parts while the shard goes on. Only one platform thread at a
@@ -42,7 +51,7 @@ public final class KvView implements AutoCloseable {
         this.timeMs = timeMs;
     }
 
-    /** Log index of the {@link VerifyCommand} that this view was made for, otherwise 0. */
+    /** Log index of the {@code VerifyCommand} that this view was made for, otherwise 0. */
     public long index() {
         return index;
     }
@@ -125,7 +134,7 @@ public final class KvView implements AutoCloseable {
     }
 
     /**
-     * Throws an {@link dev.ashlar.etcd.state.EtcdException} while a backup is being restored into a keyspace.
+     * Throws an {@link dev.ashlar.mvcc.EtcdException} while a backup is being restored into a keyspace.
      */
     public void checkThatNotRestored(int number) throws IOException {
         boolean complete = shard.readKeyspace(view, number, keyspace -> !keyspace.isBeingRestored());

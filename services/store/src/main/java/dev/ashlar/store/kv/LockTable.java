@@ -5,6 +5,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.LockHolder;
+import dev.ashlar.store.kv.history.History;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.ByteReader;
+import dev.ashlar.store.kv.row.ByteWriter;
+import dev.ashlar.store.kv.row.ExpiryFront;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.ShardCounters;
 
 /**
  * Locks of one shard, with their owners and expiry times.

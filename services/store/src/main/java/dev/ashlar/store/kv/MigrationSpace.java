@@ -3,7 +3,7 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.util.Optional;
 
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 
 /** The free disk space that a replica needs to begin the migration to data format 4, which cannot be undone. */

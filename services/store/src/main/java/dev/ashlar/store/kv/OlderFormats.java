@@ -3,9 +3,11 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 
 import dev.ashlar.etcd.proto.KeyTableRow;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.Sequencer;
-import dev.ashlar.etcd.state.Table;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.Sequencer;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.row.KeySource;
 
 /** The rules of data formats 1 to 3, and the migration from them. {@code dev.ashlar.store.legacy} implements them. */
 public interface OlderFormats {

@@ -5,6 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * Search for the keys of one part of a range deletion. Only keys that exist count towards its limits, so the end of the search

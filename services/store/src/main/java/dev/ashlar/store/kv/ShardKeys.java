@@ -11,13 +11,20 @@ import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.Migration;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.Keyspace;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.MvccKeyspace;
-import dev.ashlar.etcd.state.Sequencer;
-import dev.ashlar.etcd.state.Table;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.MvccKeyspace;
+import dev.ashlar.mvcc.Sequencer;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.kv.row.Rows;
 
 /**
  * The keys of a shard in its current data format: the {@link KeyStore} that writes them, and the row of the key table, which

@@ -11,13 +11,34 @@ import java.util.function.LongConsumer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
-import dev.ashlar.etcd.state.Keyspace;
-import dev.ashlar.etcd.state.Table;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.raft.state.StateDatabase;
 import dev.ashlar.raft.state.StateView;
 import dev.ashlar.store.keyspace.KeyspaceStateReader;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
+import dev.ashlar.store.kv.command.HeldLock;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.LockHolder;
+import dev.ashlar.store.kv.command.RangeKeys;
+import dev.ashlar.store.kv.history.History;
+import dev.ashlar.store.kv.history.HistoryRows;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.KeyCounts;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.KvChecksum;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.ShardCounters;
+import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
+import dev.ashlar.store.kv.row.WithoutLease;
+import dev.ashlar.store.kv.scan.KvScan;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 /** Reads a shard as its {@link KvStateMachine} has written it. {@link KvReader} has the rules for threads. */
 public final class ShardReader extends KeyspaceStateReader implements KvReader {
@@ -28,7 +49,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     private volatile long visibleTimeMs;
     private volatile long visibleHistoryFirst;
     private volatile Runnable listener;
-    /** View at a {@link VerifyCommand}, until it is taken. */
+    /** View at a {@code VerifyCommand}, until it is taken. */
     private final AtomicReference<KvView> dueVerification = new AtomicReference<>();
 
     ShardReader(StateDatabase database, VisibleKeyspaces keyspaces, OlderFormats older, Expiries expiries) {

@@ -11,10 +11,19 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.MvccKeyspace;
-import dev.ashlar.etcd.state.Sequencer;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.MvccKeyspace;
+import dev.ashlar.mvcc.Sequencer;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.history.ValueReference;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.ItemMeta;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
 
 /**
  * The keys of a shard in data format 4: one MVCC table, which commands of both APIs change. Each change of a key gets two

@@ -10,6 +10,16 @@ import java.util.Optional;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.command.TxnResult;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * Execution of the transactions of one log entry after the other.

@@ -1,9 +1,9 @@
 /**
- * Keys of one shard: the commands ({@link dev.ashlar.store.kv.KvCommand}), what they do when they are applied ({@link
+ * Keys of one shard: the commands ({@link dev.ashlar.store.kv.command.KvCommand}), what they do when they are applied ({@link
  * dev.ashlar.store.kv.KvStateMachine}), how keys are read ({@link dev.ashlar.store.kv.KvReader}), and how the pages of
- * several shards become one ({@link dev.ashlar.store.kv.ScanMerge}).
+ * several shards become one ({@link dev.ashlar.store.kv.scan.ScanMerge}).
  *
- * <p>The HTTP layer submits {@link dev.ashlar.store.kv.KvSubmission}s and reads; the engine applies. This package knows
+ * <p>The HTTP layer submits {@link dev.ashlar.store.kv.command.KvSubmission}s and reads; the engine applies. This package knows
  * nothing of HTTP, of clocks or of other shards, and only a command that came through the log ever changes a key.
  *
  * <p>What a command does is part of the data format, since stores of two versions apply the same log. All present kinds

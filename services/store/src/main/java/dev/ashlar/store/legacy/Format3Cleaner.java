@@ -8,9 +8,9 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.KeyVersion;
-import dev.ashlar.etcd.state.RowKeys;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.etcd.state.Versions;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.mvcc.Versions;
 
 /**
  * Deletion of versions that no read can reach after a compaction: those that were replaced at or before the compacted

@@ -13,11 +13,11 @@ import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseRevokeResponse;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdTxn;
-import dev.ashlar.etcd.state.ReadBudget;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.etcd.state.WritableKeyspace;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdTxn;
+import dev.ashlar.mvcc.ReadBudget;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.mvcc.WritableKeyspace;
 
 /** A keyspace as data format 3 changes it. Applying thread only. */
 final class Format3Keyspace extends WritableKeyspace {

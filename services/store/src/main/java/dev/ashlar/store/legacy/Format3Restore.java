@@ -12,13 +12,13 @@ import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.Keyspace;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.LeaseTable;
-import dev.ashlar.etcd.state.RowKeys;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.etcd.state.Versions;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.LeaseTable;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.mvcc.Versions;
 
 /** The restore of a keyspace from the parts of a backup, as data format 3 applies it. */
 final class Format3Restore {

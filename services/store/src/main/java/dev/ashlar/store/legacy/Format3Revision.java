@@ -15,13 +15,13 @@ import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.PutResponse;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdTxn;
-import dev.ashlar.etcd.state.KeyRange;
-import dev.ashlar.etcd.state.LeaseTable;
-import dev.ashlar.etcd.state.RowKeys;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.etcd.state.Versions;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdTxn;
+import dev.ashlar.mvcc.KeyRange;
+import dev.ashlar.mvcc.LeaseTable;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.mvcc.Versions;
 
 /**
  * Changes of one revision. All changes of a request share it, and are numbered within it; a request that changes nothing

@@ -3,13 +3,13 @@ package dev.ashlar.store.legacy;
 import java.io.IOException;
 
 import dev.ashlar.etcd.proto.KeyTableRow;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.store.kv.ChangeLog;
-import dev.ashlar.store.kv.KeySource;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.store.kv.KeyStore;
 import dev.ashlar.store.kv.OlderFormats;
 import dev.ashlar.store.kv.TableStore;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.row.KeySource;
 
 /** The rules of data formats 1 to 3, for the state machine of a shard. */
 public final class Formats1To3 implements OlderFormats {

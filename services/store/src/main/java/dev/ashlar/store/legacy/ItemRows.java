@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.store.kv.KeySource;
-import dev.ashlar.store.kv.NameRange;
-import dev.ashlar.store.kv.Rows;
-import dev.ashlar.store.kv.StoredKey;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /** The keys of {@code /v1/kv} in data formats 1 to 3: one row for each key, with its item. */
 final class ItemRows implements KeySource {

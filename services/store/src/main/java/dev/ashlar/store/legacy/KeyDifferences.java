@@ -11,9 +11,9 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.KeyValue;
-import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.Keys;
 import dev.ashlar.store.kv.KvView;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.Keys;
 
 /**
  * Search for keys in which {@code /v1/kv} and the keyspace {@code default} differ, on a view of both. Keys that

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.etcd.proto.KeyTableRow;
-import dev.ashlar.store.kv.KeySource;
-import dev.ashlar.store.kv.NameRange;
-import dev.ashlar.store.kv.StoredKey;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /** The keys of a shard during its migration. A key that still has an old row is as that row says; any other is in the table. */
 final class MergedKeys implements KeySource {

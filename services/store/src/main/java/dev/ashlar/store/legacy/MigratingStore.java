@@ -11,16 +11,16 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.store.kv.ChangeLog;
-import dev.ashlar.store.kv.KeySource;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.NameRange;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.store.kv.OlderFormats;
-import dev.ashlar.store.kv.StoredKey;
 import dev.ashlar.store.kv.TableStore;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * The keys of a shard during its migration to data format 4. Every write goes to the key table.

@@ -11,18 +11,18 @@ import com.google.protobuf.UnsafeByteOperations;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.Keyspaces;
-import dev.ashlar.etcd.state.Table;
-import dev.ashlar.store.kv.ChangeLog;
-import dev.ashlar.store.kv.ContentTypes;
-import dev.ashlar.store.kv.ItemMeta;
-import dev.ashlar.store.kv.KeySource;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.store.kv.KeyStore;
-import dev.ashlar.store.kv.Keys;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.Rows;
-import dev.ashlar.store.kv.StoredKey;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.history.ChangeLog;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.ItemMeta;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.Rows;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * The keys of a shard in data formats 1 to 3: {@link ItemRows}, and a mirror between them and the keyspace {@code default} once

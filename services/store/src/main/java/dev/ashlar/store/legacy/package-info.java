@@ -4,6 +4,6 @@
  *
  * <p><b>This package is frozen.</b> Until {@code ashlar finalize}, stores of an older release apply the same log, so every entry
  * must give the same bytes as there, faults included. {@code PinnedApplyTest} holds it to that, and with it the readers of
- * {@link dev.ashlar.etcd.state} that it uses.
+ * {@link dev.ashlar.mvcc} that it uses.
  */
 package dev.ashlar.store.legacy;

@@ -16,9 +16,9 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
-import dev.ashlar.store.kv.KeyTableStatus;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvSubmission;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 
 /**
  * Timer that proposes the expiry of keys and locks, twice a second, in each shard that this store leads. A round

@@ -3,8 +3,8 @@ package dev.ashlar.store.replica;
 import java.io.IOException;
 import java.util.List;
 
-import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvReader;
+import dev.ashlar.store.kv.command.KvCommand;
 
 /**
  * Choice of the expiry commands that a shard's leader proposes in one round.

@@ -22,9 +22,9 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.store.config.StoreConfig;
-import dev.ashlar.store.kv.KeyCounts;
 import dev.ashlar.store.kv.KvView;
-import dev.ashlar.store.kv.VerifyCommand;
+import dev.ashlar.store.kv.command.VerifyCommand;
+import dev.ashlar.store.kv.row.KeyCounts;
 
 /**
  * Integrity checks of the local replicas (S3), on two threads of their own.

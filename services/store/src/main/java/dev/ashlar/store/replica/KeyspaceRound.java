@@ -17,7 +17,7 @@ import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.LeaseExpiry;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;

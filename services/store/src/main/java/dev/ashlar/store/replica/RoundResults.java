@@ -3,12 +3,12 @@ package dev.ashlar.store.replica;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.raft.Command;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
-import dev.ashlar.store.kv.KvCallback;
-import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvResult;
 
 /** Results of the proposals of one round. */
 public final class RoundResults implements KvCallback, KeyspaceSubmission.Callback {

@@ -12,8 +12,8 @@ import java.util.function.Function;
 
 import io.vertx.core.buffer.Buffer;
 
-import dev.ashlar.store.kv.HistoryEvent;
-import dev.ashlar.store.kv.HistoryRows;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.replica.Replica;
 
 /**

@@ -27,7 +27,7 @@ import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.config.StoreMemory;
-import dev.ashlar.store.kv.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**

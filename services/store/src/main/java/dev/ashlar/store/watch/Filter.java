@@ -1,6 +1,6 @@
 package dev.ashlar.store.watch;
 
-import dev.ashlar.store.kv.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryEvent;
 
 /**
  * Choice of the events that a watch wants, and their encoding. Watches with equal filters share the encoded bytes.

@@ -22,13 +22,13 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.feed.Page;
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.KeyValue;
-import dev.ashlar.etcd.state.Changes;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.KeyRange;
-import dev.ashlar.store.kv.HistoryEvent;
-import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.KeyRange;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.replica.Replicas;
 
 /**

@@ -11,9 +11,9 @@ import io.vertx.core.impl.ContextInternal;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.etcd.call.Backend;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.store.kv.HistoryEvent;
-import dev.ashlar.store.kv.KeyspaceRef;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;

@@ -6,7 +6,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 
-import dev.ashlar.store.kv.HistoryRows;
+import dev.ashlar.store.kv.history.HistoryRows;
 
 /** Cache of a shard's newest history rows, without a gap, up to a size. Belongs to the feed's thread. */
 final class RecentRows {

@@ -14,7 +14,7 @@ import io.vertx.core.http.HttpMethod;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.Forwarder;
 import dev.ashlar.store.forward.Leaders;
-import dev.ashlar.store.kv.HistoryRows;
+import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 

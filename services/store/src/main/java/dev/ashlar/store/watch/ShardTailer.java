@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionException;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-import dev.ashlar.store.kv.HistoryEvent;
-import dev.ashlar.store.kv.HistoryRows;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.replica.Replica;
 
 /**

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 
-import dev.ashlar.store.kv.HistoryRows;
+import dev.ashlar.store.kv.history.HistoryRows;
 
 /** One watch. Belongs to the feed's thread, except {@link #close} and the byte counters. */
 public final class Subscription {

@@ -32,12 +32,12 @@ import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.raft.wire.Models;
 import dev.ashlar.raft.wire.Operation;
 import dev.ashlar.store.keyspace.RowCache;
-import dev.ashlar.store.kv.KvCallback;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
 import dev.ashlar.store.kv.KvStateMachine;
-import dev.ashlar.store.kv.KvSubmission;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
 import dev.ashlar.store.legacy.Formats1To3;
 
 import static org.assertj.core.api.Assertions.assertThat;

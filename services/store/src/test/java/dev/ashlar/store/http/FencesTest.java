@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.store.kv.FencingToken;
+import dev.ashlar.store.kv.command.FencingToken;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -14,7 +14,7 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.etcd.proto.KeyVersion;
-import dev.ashlar.etcd.state.RowKeys;
+import dev.ashlar.mvcc.RowKeys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -14,8 +14,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.kv.command.CommandWeight;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvCommandCodec;
+import dev.ashlar.store.kv.command.KvEnvelope;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.VerifyCommand;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 
-import static dev.ashlar.store.kv.CommandWeight.HEAVY;
+import static dev.ashlar.store.kv.command.CommandWeight.HEAVY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class CommandWeightTest {

@@ -28,6 +28,7 @@ import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.ResponseOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.proto.TxnResponse;
+import dev.ashlar.store.kv.command.KvCommand;
 
 import static org.assertj.core.api.Assertions.assertThat;
 /** Deleted keys leave the disk, and stop slowing scans. */

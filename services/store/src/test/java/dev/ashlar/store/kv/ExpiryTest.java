@@ -7,6 +7,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.ExpiryFront;
+
 import static dev.ashlar.store.kv.KvFixture.delete;
 import static dev.ashlar.store.kv.KvFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;

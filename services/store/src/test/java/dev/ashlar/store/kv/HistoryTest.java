@@ -15,6 +15,12 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryRows;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

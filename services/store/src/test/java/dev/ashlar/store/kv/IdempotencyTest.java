@@ -9,6 +9,12 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvFrames;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
 
 import static dev.ashlar.store.kv.KvFixture.delete;
 import static dev.ashlar.store.kv.KvFixture.put;

@@ -27,10 +27,14 @@ import dev.ashlar.etcd.proto.LeaseRevokeRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.ChangeQuery;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.ChangeQuery;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.row.Item;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -6,6 +6,8 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.store.kv.command.KvCommand;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 class KeyHistoryTest {

@@ -8,6 +8,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.ContentTypes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -10,6 +10,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.SnapshotFiles;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.Item;
 
 import static dev.ashlar.store.kv.KvFixture.delete;
 import static dev.ashlar.store.kv.KvFixture.put;

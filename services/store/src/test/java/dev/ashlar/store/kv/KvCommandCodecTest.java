@@ -12,6 +12,10 @@ import net.jqwik.api.constraints.Size;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvCommandCodec;
+import dev.ashlar.store.kv.command.KvEnvelope;
+import dev.ashlar.store.kv.command.Precondition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -9,6 +9,9 @@ import net.jqwik.api.Property;
 
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -16,6 +16,14 @@ import net.jqwik.api.Property;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.scan.ScanCursor;
+import dev.ashlar.store.kv.scan.ScanMerge;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

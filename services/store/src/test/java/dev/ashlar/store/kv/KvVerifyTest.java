@@ -13,6 +13,11 @@ import net.jqwik.api.Property;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.StateChecksum;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.VerifyCommand;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

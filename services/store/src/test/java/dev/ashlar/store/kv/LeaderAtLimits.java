@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCommand.RequestCase;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.LogEntry;
@@ -25,6 +25,12 @@ import dev.ashlar.raft.state.RocksStateMachine;
 import dev.ashlar.raft.state.TurnBatch;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 /**

@@ -22,10 +22,17 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.SnapshotFiles;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvFrames;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.Item;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

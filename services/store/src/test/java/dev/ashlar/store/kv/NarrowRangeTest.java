@@ -12,6 +12,13 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.RangeKeys;
+import dev.ashlar.store.kv.row.Keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

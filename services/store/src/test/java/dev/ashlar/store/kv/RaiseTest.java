@@ -6,6 +6,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

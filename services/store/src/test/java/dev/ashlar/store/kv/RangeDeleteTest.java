@@ -8,6 +8,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.ContentTypes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -5,6 +5,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvEnvelope;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.row.ContentTypes;
+
 /** Seeded random commands on few keys, so that the commands affect each other. */
 final class Samples {
     private static final String[] KEYS = {"a", "ab", "b/c", "é", "😀", "\uffee", "z", "0"};

@@ -19,6 +19,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.kv.command.ShardCosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

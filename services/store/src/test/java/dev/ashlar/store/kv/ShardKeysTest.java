@@ -24,8 +24,14 @@ import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.SavedLease;
 import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.backup.ShardExport;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -8,6 +8,8 @@ import java.util.Optional;
 
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvSubmission;
 import dev.ashlar.store.legacy.Formats1To3;
 
 /**

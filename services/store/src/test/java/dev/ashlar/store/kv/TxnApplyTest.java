@@ -11,6 +11,14 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvFrames;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.command.TxnResult;
+import dev.ashlar.store.kv.row.ContentTypes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -13,6 +13,18 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.raft.LogEntry;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvFrames;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.ItemMeta;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.StoredKey;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

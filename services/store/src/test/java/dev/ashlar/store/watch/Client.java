@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.vertx.core.buffer.Buffer;
 
-import dev.ashlar.store.kv.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryEvent;
 
 /** Client of a watch, which reads its events or stops reading. */
 final class Client implements Sink {

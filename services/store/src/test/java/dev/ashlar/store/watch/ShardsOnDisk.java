@@ -15,12 +15,12 @@ import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.RowCache;
-import dev.ashlar.store.kv.HistoryRows;
-import dev.ashlar.store.kv.KvCallback;
-import dev.ashlar.store.kv.KvCommand;
 import dev.ashlar.store.kv.KvStateMachine;
-import dev.ashlar.store.kv.KvSubmission;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.history.HistoryRows;
 import dev.ashlar.store.legacy.Formats1To3;
 import dev.ashlar.store.replica.Replica;
 

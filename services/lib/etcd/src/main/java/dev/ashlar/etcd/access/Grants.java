@@ -1,6 +1,6 @@
 package dev.ashlar.etcd.access;
 
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.KeyRange;
 
 /** What somebody may do. */
 public interface Grants {

@@ -15,8 +15,8 @@ import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
 import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.KeyRange;
 
 /**
  * Rights that depend on the keys of a lease. To revoke a lease or attach a key to it, a caller must be allowed to write all its

@@ -14,7 +14,7 @@ import com.google.protobuf.ByteString;
 import dev.ashlar.common.password.Passwords;
 import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.UserEntry;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * Logins of etcd's users. A token names the user and its end, and is signed with a key that all stores have, so every store

@@ -29,7 +29,7 @@ import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.etcd.proto.UnlockRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.KeyRange;
 
 /**
  * Rights that a request needs.

@@ -10,8 +10,8 @@ import dev.ashlar.etcd.proto.AuthUserGetRequest;
 import dev.ashlar.etcd.proto.MemberListRequest;
 import dev.ashlar.etcd.proto.Permission;
 import dev.ashlar.etcd.proto.UserEntry;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.KeyRange;
 
 /** What one of etcd's users may do. A range is permitted when one permission covers all of it. */
 public final class UserGrants implements Grants {
@@ -28,7 +28,7 @@ public final class UserGrants implements Grants {
     }
 
     /**
-     * The grants with which a request may go on. Throws an {@link dev.ashlar.etcd.state.EtcdException} when the login is not
+     * The grants with which a request may go on. Throws an {@link dev.ashlar.mvcc.EtcdException} when the login is not
      * valid, or does not permit it.
      *
      * @param auth users and roles of the store that answers

@@ -17,7 +17,7 @@ import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.AuthenticateResponse;
 import dev.ashlar.etcd.proto.RoleEntry;
 import dev.ashlar.etcd.proto.UserEntry;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /** Answers to questions about users and roles, and to logins. */
 public final class UserQuestions {

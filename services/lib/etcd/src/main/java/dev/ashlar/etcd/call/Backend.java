@@ -15,12 +15,12 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /**
  * What etcd's API needs of the store that it is part of. All methods are called on an event loop, and their results come
- * on the same one. Refusals are {@link dev.ashlar.etcd.state.EtcdException}s.
+ * on the same one. Refusals are {@link dev.ashlar.mvcc.EtcdException}s.
  */
 public interface Backend {
     /** Version of etcd whose behaviour this API has. Clients choose by it what they use. */

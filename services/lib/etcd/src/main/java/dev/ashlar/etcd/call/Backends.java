@@ -6,7 +6,7 @@ import io.vertx.core.Future;
 public interface Backends {
     /**
      * Authenticates a caller, and finds the keyspace that its host name or token selects. Always the same object for the same
-     * keyspace. Fails with an {@link dev.ashlar.etcd.state.EtcdException} when the caller may not use a keyspace.
+     * keyspace. Fails with an {@link dev.ashlar.mvcc.EtcdException} when the caller may not use a keyspace.
      */
     Future<Backend> of(Caller caller);
 

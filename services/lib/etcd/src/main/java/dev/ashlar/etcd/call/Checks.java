@@ -15,8 +15,8 @@ import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.KeyRange;
 
 /** Checks of requests that need no data, in the order and with the errors of etcd. */
 public final class Checks {
@@ -32,7 +32,7 @@ public final class Checks {
 
     private Checks() {}
 
-    /** Throws an {@link dev.ashlar.etcd.state.EtcdException} if the request cannot be valid. */
+    /** Throws an {@link dev.ashlar.mvcc.EtcdException} if the request cannot be valid. */
     public static void check(Message request) {
         if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
             throw EtcdError.REQUEST_TOO_LARGE.exception();

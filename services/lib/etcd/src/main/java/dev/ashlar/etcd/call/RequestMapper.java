@@ -34,8 +34,8 @@ import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.Keyspace;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.Keyspace;
 
 /** What the leader does for a request: it puts a command into the log, or reads. */
 public final class RequestMapper {

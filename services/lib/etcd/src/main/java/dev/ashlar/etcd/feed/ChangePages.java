@@ -21,8 +21,8 @@ import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.load.Load;
-import dev.ashlar.etcd.state.ChangeQuery;
-import dev.ashlar.etcd.state.Changes;
+import dev.ashlar.mvcc.ChangeQuery;
+import dev.ashlar.mvcc.Changes;
 
 /**
  * Reader of one keyspace's changes for all of its watches. Streams of one event loop that ask for the same page share one read.

@@ -10,8 +10,8 @@ import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.proto.Event;
-import dev.ashlar.etcd.state.Changes;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.KeyRange;
 
 /** Changes that were read, with the reserved memory for them and for their encoded forms. Belongs to one event loop. */
 public final class Page {

@@ -18,12 +18,12 @@ import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.Keyspaces;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.Keyspaces;
 
 /**
  * Admission of the clients of one keyspace to this store: their rate limit, their {@link ConcurrencyLimit}, and their
- * {@link Account} in the budget. A refusal is an {@link dev.ashlar.etcd.state.EtcdException} with "too many requests". Thread-safe.
+ * {@link Account} in the budget. A refusal is an {@link dev.ashlar.mvcc.EtcdException} with "too many requests". Thread-safe.
  */
 public final class Load {
     /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */

@@ -6,8 +6,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** Parser of encoded requests that refuses those with too many fields, by their {@link FieldCount}. */
 final class BoundedParser {

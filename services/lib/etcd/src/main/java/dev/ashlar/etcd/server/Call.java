@@ -12,9 +12,9 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.EventPart;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /**
  * One call of etcd's API, by gRPC or JSON, from its headers to its end. The rules for all calls are here:

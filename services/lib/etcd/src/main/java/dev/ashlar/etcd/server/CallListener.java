@@ -3,7 +3,7 @@ package dev.ashlar.etcd.server;
 import java.util.Optional;
 
 import dev.ashlar.etcd.call.Backend;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /** Receiver of the begin and the end of every call on etcd's port, by gRPC or JSON. Runs on the event loop of the call. */
 public interface CallListener {

@@ -25,8 +25,8 @@ import dev.ashlar.etcd.proto.MemberListRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** Answers to all calls that have one answer, for gRPC and JSON. Belongs to one event loop. */
 final class Calls {

@@ -5,8 +5,8 @@ import java.util.Optional;
 import com.google.protobuf.Message;
 
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.EventPart;
+import dev.ashlar.mvcc.EtcdException;
 
 /** The protocol of one {@link Call}: gRPC or JSON. It translates, and has no rules of its own. Belongs to one event loop. */
 interface Codec {

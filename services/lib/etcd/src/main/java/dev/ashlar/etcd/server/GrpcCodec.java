@@ -18,9 +18,9 @@ import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.HeaderBlock;
 import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.Inbox;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.EventPart;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** One call by gRPC, as its document PROTOCOL-HTTP2 specifies it. Requests may be compressed; responses never are. */
 final class GrpcCodec implements Codec {

@@ -3,7 +3,7 @@ package dev.ashlar.etcd.server;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /** Parser of the header {@code grpc-timeout}: up to eight digits and a unit, such as {@code 500m}. */
 final class GrpcTimeout {

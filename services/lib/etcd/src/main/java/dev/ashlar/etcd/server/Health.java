@@ -15,7 +15,7 @@ import dev.ashlar.etcd.proto.HealthCheckRequest;
 import dev.ashlar.etcd.proto.HealthCheckResponse;
 import dev.ashlar.etcd.proto.HealthCheckResponse.ServingStatus;
 import dev.ashlar.etcd.proto.HealthListResponse;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * gRPC's health service for one keyspace. As in etcd, the only service that it knows has the empty name. Its calls need no

@@ -24,7 +24,7 @@ import com.google.protobuf.util.JsonFormat;
 
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.Etcd;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * Messages as JSON, in the form of etcd's gateway: field names with underscores, 64-bit numbers as text, bytes as Base64.
@@ -56,7 +56,7 @@ final class Json {
      * Reads the requests in a body, one JSON object after the other; only the first one for a call that takes one. An empty body
      * is one empty request. Each object is checked in one cheap pass before it becomes a message.
      *
-     * @throws dev.ashlar.etcd.state.EtcdException when the text is not valid, or has too many fields
+     * @throws dev.ashlar.mvcc.EtcdException when the text is not valid, or has too many fields
      */
     static List<Message> read(byte[] body, Method method) {
         try {

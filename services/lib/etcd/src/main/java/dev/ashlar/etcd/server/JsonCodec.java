@@ -15,9 +15,9 @@ import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.feed.EventBatch;
 import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.EventPart;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** One call by etcd's JSON gateway. The responses of a stream are one JSON object a line. */
 final class JsonCodec implements Codec {

@@ -11,8 +11,8 @@ import io.vertx.core.Promise;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /**
  * One client's stream of signs of life for its leases. A client sends those of all its leases on one stream, so several are

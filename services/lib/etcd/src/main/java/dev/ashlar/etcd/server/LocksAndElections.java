@@ -35,7 +35,7 @@ import dev.ashlar.etcd.proto.TxnResponse;
 import dev.ashlar.etcd.proto.UnlockRequest;
 import dev.ashlar.etcd.proto.UnlockResponse;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * Locks and elections of etcd's API, which are queues of keys: {@code NAME/LEASE}. The oldest key holds the lock or is the

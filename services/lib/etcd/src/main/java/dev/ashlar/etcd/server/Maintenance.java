@@ -19,7 +19,7 @@ import dev.ashlar.etcd.proto.Member;
 import dev.ashlar.etcd.proto.MemberListRequest;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /** The calls with which etcd's tools look at a cluster: status, alarms and members. Belongs to one event loop. */
 final class Maintenance {

@@ -2,8 +2,8 @@ package dev.ashlar.etcd.server;
 
 import java.util.Optional;
 
-import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.watch.EventPart;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * Encoded answers that a client reads one after the other, by gRPC or as lines of JSON. Does nothing once the client has

@@ -6,7 +6,7 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.proto.StatusRequest;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdException;
 
 /** {@code /metrics} of one keyspace. It tells about as much as {@code Maintenance/Status}, and needs the same permission. */
 final class MetricsPage {

@@ -6,7 +6,7 @@ import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * The pages of etcd's port that are not calls: {@code /version} and the {@link Probes}.

@@ -17,7 +17,7 @@ import dev.ashlar.etcd.proto.RangeRequest.SortOrder;
 import dev.ashlar.etcd.proto.RangeRequest.SortTarget;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.RangeStreamResponse;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * Answer to a range request in parts, so that its size has no limit. All parts are read at the revision of the first one.

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** Errors in the form of the JSON gateway. */
 final class Refusals {

@@ -49,7 +49,7 @@ final class Service {
                 : calls.answer(method, request, caller);
     }
 
-    /** Throws an {@link dev.ashlar.etcd.state.EtcdException} when there are too many streams. */
+    /** Throws an {@link dev.ashlar.mvcc.EtcdException} when there are too many streams. */
     StreamCalls.Requests openStream(Call call, Method method, MessageStream responses) {
         streams.add(call);
         call.caller().gone().onComplete(left -> streams.remove(call));

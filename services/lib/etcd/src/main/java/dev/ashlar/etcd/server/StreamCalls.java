@@ -15,10 +15,10 @@ import dev.ashlar.etcd.proto.LeaderRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.etcd.watch.WatchStream;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** Answers to all calls that have a stream of answers, for gRPC and JSON. Belongs to one event loop. */
 final class StreamCalls {

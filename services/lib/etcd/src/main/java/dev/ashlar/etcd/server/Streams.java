@@ -9,8 +9,8 @@ import io.vertx.core.Context;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.load.Load;
-import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.watch.WatchStream;
+import dev.ashlar.mvcc.EtcdError;
 
 /** The open watch streams of one keyspace and event loop. */
 final class Streams {
@@ -40,7 +40,7 @@ final class Streams {
         return open.size();
     }
 
-    /** Opens a stream. Throws an {@link dev.ashlar.etcd.state.EtcdException} when there are too many. */
+    /** Opens a stream. Throws an {@link dev.ashlar.mvcc.EtcdException} when there are too many. */
     WatchStream open(Caller caller, Context context, WatchStream.Out out) {
         Load load = backend.load(caller);
         Runnable end = load.stream();

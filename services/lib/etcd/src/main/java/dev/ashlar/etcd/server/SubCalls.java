@@ -17,10 +17,10 @@ import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.etcd.watch.WatchStream;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** Requests and watches of which one call of a client consists. Belongs to one event loop. */
 final class SubCalls {

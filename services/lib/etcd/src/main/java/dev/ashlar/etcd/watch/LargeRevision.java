@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.feed.EventBatch;
 import dev.ashlar.etcd.feed.Page;
-import dev.ashlar.etcd.state.Changes;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * Delivery of a revision that is larger than a page, to the watches of one stream. The revision is never in memory as a whole.

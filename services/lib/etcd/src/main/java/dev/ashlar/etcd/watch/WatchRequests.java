@@ -8,8 +8,8 @@ import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /** Queue of the requests of a stream that wait for their turn, with their reserved memory. Belongs to one event loop. */
 final class WatchRequests {

@@ -14,9 +14,9 @@ import dev.ashlar.etcd.load.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
-import dev.ashlar.etcd.state.Changes;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 /**
  * The watches of one client's stream.

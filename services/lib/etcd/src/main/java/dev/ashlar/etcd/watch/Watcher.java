@@ -10,8 +10,8 @@ import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest.FilterType;
 import dev.ashlar.etcd.proto.WatchRequest;
-import dev.ashlar.etcd.state.Changes;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.KeyRange;
 
 /** One watch of a stream, and how far it is. Belongs to the event loop of its stream. */
 final class Watcher {

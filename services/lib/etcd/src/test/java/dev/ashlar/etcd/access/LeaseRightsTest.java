@@ -16,7 +16,7 @@ import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.KeyRange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

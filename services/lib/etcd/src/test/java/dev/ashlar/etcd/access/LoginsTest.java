@@ -7,8 +7,8 @@ import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.Permission;
 import dev.ashlar.etcd.proto.RoleEntry;
 import dev.ashlar.etcd.proto.UserEntry;
-import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.KeyRange;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.KeyRange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.etcd.proto.Event;
 import dev.ashlar.etcd.proto.KeyValue;
-import dev.ashlar.etcd.state.Changes;
+import dev.ashlar.mvcc.Changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

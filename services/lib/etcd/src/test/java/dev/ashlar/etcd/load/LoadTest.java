@@ -17,8 +17,8 @@ import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -16,7 +16,7 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Origin;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

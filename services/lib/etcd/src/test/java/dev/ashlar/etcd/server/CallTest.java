@@ -34,7 +34,7 @@ import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.etcd.server.PortClient.End;
 import dev.ashlar.etcd.server.PortClient.Stream;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

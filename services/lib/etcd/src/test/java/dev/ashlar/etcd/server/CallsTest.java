@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.etcd.call.Checks;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

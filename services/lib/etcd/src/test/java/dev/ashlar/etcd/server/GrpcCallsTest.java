@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.SnapshotResponse;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -37,15 +37,15 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
 import dev.ashlar.etcd.proto.StatusResponse;
-import dev.ashlar.etcd.state.Applied;
-import dev.ashlar.etcd.state.ChangeQuery;
-import dev.ashlar.etcd.state.Changes;
-import dev.ashlar.etcd.state.EtcdError;
-import dev.ashlar.etcd.state.EtcdException;
-import dev.ashlar.etcd.state.Keyspace;
-import dev.ashlar.etcd.state.MemoryTable;
-import dev.ashlar.etcd.state.MvccKeyspace;
-import dev.ashlar.etcd.state.Table;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.ChangeQuery;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.MemoryTable;
+import dev.ashlar.mvcc.MvccKeyspace;
+import dev.ashlar.mvcc.Table;
 
 /** A keyspace in memory that answers at once. Any thread. */
 final class MemoryBackend implements Backend {

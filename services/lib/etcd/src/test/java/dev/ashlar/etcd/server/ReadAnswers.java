@@ -10,8 +10,8 @@ import io.vertx.core.Context;
 import io.vertx.core.Promise;
 
 import dev.ashlar.etcd.call.Caller;
-import dev.ashlar.etcd.state.EtcdError;
 import dev.ashlar.etcd.watch.EventPart;
+import dev.ashlar.mvcc.EtcdError;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -29,7 +29,7 @@ import dev.ashlar.etcd.proto.RangeStreamResponse;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
-import dev.ashlar.etcd.state.EtcdError;
+import dev.ashlar.mvcc.EtcdError;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

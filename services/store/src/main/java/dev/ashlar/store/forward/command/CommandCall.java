@@ -2,10 +2,10 @@ package dev.ashlar.store.forward.command;
 
 import java.util.Optional;
 
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.Keys;
-import dev.ashlar.store.kv.KeyspaceRef;
-import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.row.Keys;
 
 /**
  * A command with what its client said about it. Throws {@link dev.ashlar.common.error.ApiException} when the key is not

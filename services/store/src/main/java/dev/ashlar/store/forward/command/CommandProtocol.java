@@ -25,10 +25,10 @@ import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Protocol;
 import dev.ashlar.store.forward.Protocol.Effect;
 import dev.ashlar.store.forward.Result;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.TxnCompare;
-import dev.ashlar.store.kv.TxnOp;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
 
 /** Commands of the HTTP API as requests for the leader: {@code POST /internal/v1/shards/{id}/commands}. */
 @Singleton

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.raft.Command;
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.KvFrames;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KvFrames;
 
 /** Commands and their outcomes between stores, as bytes. Pure. */
 public final class CommandWire {

@@ -1,7 +1,7 @@
 package dev.ashlar.store.forward.command;
 
 import dev.ashlar.raft.Command;
-import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.command.KvResult;
 
 /** What the group told the one who submitted a command. */
 public sealed interface GroupResult {

@@ -13,13 +13,13 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.Scope;
-import dev.ashlar.store.kv.KeyspaceRef;
-import dev.ashlar.store.kv.KvCallback;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.KvSubmission;
-import dev.ashlar.store.kv.RangeEntry;
-import dev.ashlar.store.kv.RangeKeys;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.command.KvCallback;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.KvSubmission;
+import dev.ashlar.store.kv.command.RangeEntry;
+import dev.ashlar.store.kv.command.RangeKeys;
 import dev.ashlar.store.replica.Replica;
 
 /**

@@ -8,11 +8,11 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.JsonText;
-import dev.ashlar.store.kv.ContentTypes;
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.ContentTypes;
 
 /** One item of a batch as JSON, and its answer. Pure. */
 final class BatchItem {

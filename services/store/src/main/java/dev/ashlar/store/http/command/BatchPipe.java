@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.store.forward.command.CommandCall;
-import dev.ashlar.store.kv.KvCommand;
+import dev.ashlar.store.kv.command.KvCommand;
 
 /**
  * Takes writes in any number, has them applied, and gives the answers in the order of the writes.

@@ -34,9 +34,9 @@ import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
-import dev.ashlar.store.kv.FencingToken;
-import dev.ashlar.store.kv.KeyTableStatus;
-import dev.ashlar.store.kv.Precondition;
+import dev.ashlar.store.kv.command.FencingToken;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.replica.Replicas;
 
 /**

@@ -8,10 +8,10 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.JsonText;
-import dev.ashlar.store.kv.HeldLock;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.LockHolder;
+import dev.ashlar.store.kv.command.HeldLock;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.LockHolder;
 
 /** Requests for locks and their answers as JSON. Pure. */
 final class LockJson {

@@ -19,9 +19,9 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.RouteSupport;
-import dev.ashlar.store.kv.HeldLock;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.command.HeldLock;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.membership.ClusterMap;
 
 /** {@code GET /v1/locks}: the locks that are held, of all shards, in the order of their names. */

@@ -4,7 +4,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Result;
-import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.command.KvResult;
 
 /** What became of a command. */
 public sealed interface Outcome {

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.command.CommandCall;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
 
 /**
  * One deletion of a range: its parts in every shard, and their outcomes as one answer.

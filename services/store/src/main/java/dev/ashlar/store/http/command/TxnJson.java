@@ -9,14 +9,14 @@ import java.util.Set;
 import dev.ashlar.common.Limits;
 import dev.ashlar.store.http.JsonFields;
 import dev.ashlar.store.http.JsonText;
-import dev.ashlar.store.kv.ContentTypes;
-import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.TxnCompare;
-import dev.ashlar.store.kv.TxnOp;
-import dev.ashlar.store.kv.TxnResult;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
+import dev.ashlar.store.kv.command.TxnResult;
+import dev.ashlar.store.kv.row.ContentTypes;
+import dev.ashlar.store.kv.row.Item;
 
 /** A transaction as JSON, and its answer. Values are base64 in {@code value}, or text in {@code text}. Pure. */
 final class TxnJson {

@@ -21,10 +21,10 @@ import dev.ashlar.store.http.Fences;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.TxnCompare;
-import dev.ashlar.store.kv.TxnOp;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.TxnCompare;
+import dev.ashlar.store.kv.command.TxnOp;
 
 /**
  * {@code POST /v1/txn}.

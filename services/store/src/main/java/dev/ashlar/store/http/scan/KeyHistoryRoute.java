@@ -20,9 +20,9 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.LeaderReads;
-import dev.ashlar.store.kv.HistoryEvent;
 import dev.ashlar.store.kv.KeyHistory;
-import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.history.HistoryEvent;
+import dev.ashlar.store.kv.row.Keys;
 
 /**
  * {@code GET /v1/history}: the latest changes of a key, or of the keys of a shard that begin with a prefix, as far as watches

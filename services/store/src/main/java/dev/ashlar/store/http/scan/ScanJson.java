@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.store.http.JsonText;
-import dev.ashlar.store.kv.Item;
 import dev.ashlar.store.kv.KeyHistory;
-import dev.ashlar.store.kv.ScanPage;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.scan.ScanPage;
 
 /** Items as clients get them. Pure. */
 final class ScanJson {

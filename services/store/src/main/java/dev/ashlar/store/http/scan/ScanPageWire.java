@@ -5,8 +5,8 @@ import java.util.List;
 
 import io.quarkus.runtime.annotations.RegisterForReflection;
 
-import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.ScanPage;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.scan.ScanPage;
 
 /** A page of one shard between stores, as JSON; values are base64. */
 @RegisterForReflection

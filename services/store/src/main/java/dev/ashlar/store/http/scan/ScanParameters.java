@@ -7,8 +7,8 @@ import java.util.Set;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.query.QueryString;
-import dev.ashlar.store.kv.ScanCursor;
-import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.kv.scan.ScanCursor;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 /** A scan as the parameters of a URL, both ways. Pure. */
 final class ScanParameters {

@@ -12,9 +12,9 @@ import jakarta.inject.Singleton;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.kv.KeyspaceRef;
-import dev.ashlar.store.kv.ScanPage;
-import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.kv.command.KeyspaceRef;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
 import dev.ashlar.store.replica.Replica;
 
 /**

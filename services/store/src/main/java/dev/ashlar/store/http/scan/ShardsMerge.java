@@ -4,9 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 import dev.ashlar.common.Limits;
-import dev.ashlar.store.kv.ScanMerge;
-import dev.ashlar.store.kv.ScanPage;
-import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.kv.scan.ScanMerge;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 /**
  * One page over all shards.

@@ -5,7 +5,7 @@ import java.util.Base64;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.http.JsonText;
-import dev.ashlar.store.kv.HistoryEvent;
+import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.watch.Filter;
 
 /**

@@ -29,7 +29,7 @@ import dev.ashlar.store.http.Headers;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
 import dev.ashlar.store.http.RouteSupport;
-import dev.ashlar.store.kv.Keys;
+import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.Filter;

@@ -12,10 +12,10 @@ import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.Protocol.Effect;
 import dev.ashlar.store.forward.Result;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
-import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.TxnOp;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnOp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

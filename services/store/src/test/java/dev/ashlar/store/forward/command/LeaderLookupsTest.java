@@ -5,9 +5,9 @@ import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
 
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.Precondition;
-import dev.ashlar.store.kv.TxnOp;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnOp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

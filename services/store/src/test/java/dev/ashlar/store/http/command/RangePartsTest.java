@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.forward.command.CommandCall;
-import dev.ashlar.store.kv.KvCommand;
-import dev.ashlar.store.kv.KvResult;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

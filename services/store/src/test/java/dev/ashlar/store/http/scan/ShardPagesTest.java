@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 
 import org.junit.jupiter.api.Test;
 
-import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.ScanPage;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.scan.ScanPage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

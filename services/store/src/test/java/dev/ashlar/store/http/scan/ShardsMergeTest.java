@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.kv.Item;
-import dev.ashlar.store.kv.ScanPage;
-import dev.ashlar.store.kv.ScanRequest;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.scan.ScanPage;
+import dev.ashlar.store.kv.scan.ScanRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -34,12 +34,13 @@ class LayersTest {
     private static final List<List<String>> LAYERS = List.of(
             List.of("common"),
             List.of("raft", "common"),
-            List.of("etcd", "common"),
+            List.of("mvcc", "common", "etcd.proto"),
+            List.of("etcd", "common", "mvcc"),
             List.of("access", "common"),
             List.of("node", "common", "access"),
             List.of("client", "common"),
             List.of("backup", "common", "client"),
-            List.of("store", "common", "raft", "etcd", "access", "node", "backup"),
+            List.of("store", "common", "raft", "mvcc", "etcd", "access", "node", "backup"),
             List.of("coordinator", "common", "raft", "access", "node"),
             List.of("launch"),
             List.of("bench", "common", "client"),
@@ -95,6 +96,13 @@ class LayersTest {
                     "dev.ashlar." + name + ".b.B",
                     "dev.ashlar." + name + ".a.C"));
         }
+        for (String split : List.of("dev.ashlar.store.kv", "dev.ashlar.store.etcd")) {
+            rules.add(new Rule(
+                    slices().matching(split + ".(*)..").should().beFreeOfCycles(),
+                    split + ".a.A",
+                    split + ".b.B",
+                    split + ".a.C"));
+        }
         rules.add(forbid("common", FRAMEWORKS));
         rules.add(forbid("common", "com.fasterxml..", "org.rocksdb.."));
         rules.add(forbid("client", FRAMEWORKS));
@@ -110,8 +118,8 @@ class LayersTest {
                 "software.amazon.B"));
         rules.add(forbid("store.kv", FRAMEWORKS));
         rules.add(forbid("store.kv", below("store.http")));
-        rules.add(forbid("etcd.state", FRAMEWORKS));
-        rules.add(forbid("etcd.state", "org.rocksdb.."));
+        rules.add(forbid("mvcc", FRAMEWORKS));
+        rules.add(forbid("mvcc", "org.rocksdb.."));
         rules.add(new Rule(
                 noClasses()
                         .that()

@@ -1,6 +1,0 @@
-/**
- * Replicated state of keyspaces. A {@link dev.ashlar.etcd.state.Keyspace} works on any {@link
- * dev.ashlar.etcd.state.Table}: on the rows of a shard as its engine changes them, on a view of them for reads, and on
- * memory in tests. This package knows nothing of Raft, sockets or clocks.
- */
-package dev.ashlar.etcd.state;

@@ -1,0 +1,113 @@
+package dev.ashlar.mvcc;
+
+import java.util.Arrays;
+/**
+ * Hash table of changed rows, numbered in the order of their first change. It holds the arrays that it is given and
+ * creates no object for a row, since one deletion changes up to 250,000 rows. Not thread-safe.
+ */
+final class ChangedRows {
+    private static final int MULTIPLIER = 0x9e3779b1;
+    private static final int ROWS_MIN = 8;
+
+    /** Capacity above which {@link #clear} releases the arrays: each of thousands of keyspaces has a table. */
+    private static final int KEPT_ROWS_MAX = 64;
+
+    private static final byte[][] NO_ROWS = {};
+    private static final int[] NO_NUMBERS = {};
+
+    private byte[][] keys = NO_ROWS;
+    private byte[][] values = NO_ROWS;
+    private int[] hashes = NO_NUMBERS;
+
+    /** Open addressing with linear probing: the number of a row plus one, or 0. At most half of the slots are used. */
+    private int[] slots = NO_NUMBERS;
+
+    private int count;
+    private long bytes;
+
+    int count() {
+        return count;
+    }
+
+    /** Size of all keys and values. */
+    long bytes() {
+        return bytes;
+    }
+
+    byte[] key(int row) {
+        return keys[row];
+    }
+
+    /** Null for a deleted row. */
+    byte[] value(int row) {
+        return values[row];
+    }
+
+    /** The number of a row; -1 if it was not changed. */
+    int find(byte[] key) {
+        return count == 0 ? -1 : slots[slot(key, hash(key))] - 1;
+    }
+
+    /** @param value null for a deletion */
+    void set(byte[] key, byte[] value) {
+        if (count == keys.length) {
+            grow();
+        }
+        int hash = hash(key);
+        int slot = slot(key, hash);
+        if (slots[slot] == 0) {
+            keys[count] = key;
+            hashes[count] = hash;
+            bytes += key.length;
+            slots[slot] = ++count;
+        }
+        int row = slots[slot] - 1;
+        bytes += (value == null ? 0 : value.length) - (values[row] == null ? 0 : values[row].length);
+        values[row] = value;
+    }
+
+    void clear() {
+        if (keys.length > KEPT_ROWS_MAX) {
+            keys = NO_ROWS;
+            values = NO_ROWS;
+            hashes = NO_NUMBERS;
+            slots = NO_NUMBERS;
+        } else if (count > 0) {
+            Arrays.fill(keys, 0, count, null);
+            Arrays.fill(values, 0, count, null);
+            Arrays.fill(slots, 0);
+        }
+        count = 0;
+        bytes = 0;
+    }
+
+    /** The slot of a key, or the free slot that it would take. */
+    private int slot(byte[] key, int hash) {
+        int mask = slots.length - 1;
+        int slot = hash >>> Integer.numberOfLeadingZeros(mask);
+        while (slots[slot] != 0 && !(hashes[slots[slot] - 1] == hash && Arrays.equals(keys[slots[slot] - 1], key))) {
+            slot = (slot + 1) & mask;
+        }
+        return slot;
+    }
+
+    private void grow() {
+        int capacity = Math.max(ROWS_MIN, 2 * count);
+        keys = Arrays.copyOf(keys, capacity);
+        values = Arrays.copyOf(values, capacity);
+        hashes = Arrays.copyOf(hashes, capacity);
+        slots = new int[2 * capacity];
+        for (int row = 0; row < count; row++) {
+            slots[slot(keys[row], hashes[row])] = row + 1;
+        }
+    }
+
+    /** Rows have binary numbers in their keys, of which many share a hash by the JDK's small multiplier. */
+    private static int hash(byte[] key) {
+        int hash = 1;
+        for (byte next : key) {
+            hash = (hash + next) * MULTIPLIER;
+        }
+        return hash;
+    }
+}

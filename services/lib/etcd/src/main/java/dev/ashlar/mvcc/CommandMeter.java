@@ -1,0 +1,153 @@
+package dev.ashlar.mvcc;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.TxnRequest;
+/** Measures the work that commands would cause on a view of their keyspace, without applying them. One thread. */
+public final class CommandMeter {
+
+    /** Memory for the rows that one step of cleaning deletes. */
+    public static final long CLEANING_BYTES = StepLimit.KEY_BYTES_MAX;
+
+    private final Keyspace keyspace;
+
+    public CommandMeter(Keyspace view) throws IOException {
+        keyspace = new Keyspace(view.rows(), view.rows.keyspace(), ReadBudget.ofCommands());
+    }
+
+    /** Whether a command may delete keys that it does not name. */
+    public static boolean deletesStoredKeys(KeyspaceCommand command) {
+        return switch (command.getRequestCase()) {
+            case LEASE_REVOKE, LEASE_EXPIRY -> true;
+            case DELETE_RANGE -> !command.getDeleteRange().getRangeEnd().isEmpty();
+            case TXN ->
+                deletesRange(command.getTxn().getSuccessList())
+                        || deletesRange(command.getTxn().getFailureList());
+            default -> false;
+        };
+    }
+
+    private static boolean deletesRange(List<RequestOp> steps) {
+        for (RequestOp step : steps) {
+            if (!step.getRequestDeleteRange().getRangeEnd().isEmpty()
+                    || (step.hasRequestTxn()
+                            && (deletesRange(step.getRequestTxn().getSuccessList())
+                                    || deletesRange(step.getRequestTxn().getFailureList())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The keys that the first log entry of a lease's end deletes. */
+    public DeletionSize ofLease(long lease) throws IOException {
+        DeletionSize size = new DeletionSize();
+        StepLimit limit = new StepLimit(MvccKeyspace.REVOKED_KEYS_MAX, MvccKeyspace.REVOKED_BYTES_MAX);
+        keyspace.leases.forEachKeyAfter(lease, ByteString.EMPTY, key -> {
+            size.add(key, true);
+            return limit.add(key.size());
+        });
+        return size;
+    }
+
+    /**
+     * The keys in the range deletions of a command; empty if they exceed {@code bytesMax}, or the keys that a command may
+     * delete.
+     *
+     * @param isExact whether the command will meet the keys of this view. Otherwise all branches of a transaction count
+     */
+    public Optional<DeletionSize> ofRanges(KeyspaceCommand command, boolean isExact, long bytesMax) throws IOException {
+        DeletionSize size = new DeletionSize();
+        keyspace.budget.beginEntry();
+        keyspace.budget.begin();
+        try {
+            List<RequestOp> steps =
+                    isExact && command.hasTxn() ? EtcdTxn.chosenSteps(keyspace, command.getTxn()) : steps(command);
+            for (KeyRange range : disjointDeletions(steps)) {
+                keyspace.versions.newestIn(range, found -> {
+                    size.add(found.key(), found.version().getLease() != 0);
+                    return size.bytes() <= bytesMax;
+                });
+                if (size.bytes() > bytesMax) {
+                    return Optional.empty();
+                }
+            }
+            return Optional.of(size);
+        } catch (EtcdException refused) {
+            // Any other refusal is that of a compare, which applying repeats before it deletes a key.
+            return refused.error() == EtcdError.TOO_MANY_KEYS ? Optional.empty() : Optional.of(size);
+        }
+    }
+
+    /** The deleted ranges, with each key in one of them. */
+    private static List<KeyRange> disjointDeletions(List<RequestOp> steps) {
+        List<KeyRange> ranges = steps.stream()
+                .map(RequestOp::getRequestDeleteRange)
+                .map(deletion -> new KeyRange(deletion.getKey(), deletion.getRangeEnd()))
+                .filter(range -> !range.isOneKey() && !range.isEmpty())
+                .sorted((one, other) -> KeyRange.compare(one.key(), other.key()))
+                .toList();
+        List<KeyRange> disjoint = new ArrayList<>();
+        for (KeyRange range : ranges) {
+            if (disjoint.isEmpty() || !disjoint.getLast().contains(range.key())) {
+                disjoint.add(range);
+            } else if (!disjoint.getLast().covers(range)) {
+                disjoint.add(new KeyRange(disjoint.removeLast().key(), range.end()));
+            }
+        }
+        return disjoint;
+    }
+
+    /** The single keys that a command may put or delete. */
+    public static List<ByteString> namedKeys(KeyspaceCommand command) {
+        return steps(command).stream()
+                .filter(step -> step.hasRequestPut() || step.hasRequestDeleteRange())
+                .map(step -> step.hasRequestPut()
+                        ? step.getRequestPut().getKey()
+                        : step.getRequestDeleteRange().getKey())
+                .toList();
+    }
+
+    /**
+     * A command's part in the memory of cleaning. While a keyspace is being cleaned, its writes pay for steps by the size of
+     * the values that they replace, so an entry of small puts may cause hundreds of steps.
+     */
+    public long cleaningBytes(List<ByteString> changedKeys, int commandBytes) throws IOException {
+        long debt = Revision.debtOf(commandBytes) - 1L;
+        for (int i = 0; i < changedKeys.size() && debt < MvccKeyspace.CLEANING_DEBT_MAX; i++) {
+            debt += Revision.debtOf(keyspace.versions
+                    .newest(changedKeys.get(i))
+                    .map(KeyVersion::getBytes)
+                    .orElse(0));
+        }
+        return CLEANING_BYTES * Math.min(debt, MvccKeyspace.CLEANING_DEBT_MAX) / MvccKeyspace.CLEANING_DEBT_MAX;
+    }
+
+    /** The operations of a command, in all branches. */
+    private static List<RequestOp> steps(KeyspaceCommand command) {
+        return switch (command.getRequestCase()) {
+            case PUT ->
+                List.of(RequestOp.newBuilder().setRequestPut(command.getPut()).build());
+            case DELETE_RANGE ->
+                List.of(RequestOp.newBuilder()
+                        .setRequestDeleteRange(command.getDeleteRange())
+                        .build());
+            case TXN -> steps(command.getTxn()).toList();
+            default -> List.of();
+        };
+    }
+
+    private static Stream<RequestOp> steps(TxnRequest txn) {
+        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                .flatMap(step -> step.hasRequestTxn() ? steps(step.getRequestTxn()) : Stream.of(step));
+    }
+}

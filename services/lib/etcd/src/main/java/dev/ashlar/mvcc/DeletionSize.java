@@ -1,0 +1,41 @@
+package dev.ashlar.mvcc;
+
+import com.google.protobuf.ByteString;
+/** The rows that deleting keys writes, all of which are in memory until their log entry is written. Not thread-safe. */
+public final class DeletionSize {
+    /**
+     * Limit for the deletions of one command, which the leader checks before it proposes the command. Release 0.2.0 holds
+     * each row three times, so it cannot apply more either. Applying never checks the limit: results must not depend on
+     * the heap of a replica.
+     */
+    private static final int HEAP_SHARE = 3;
+
+    /** A deleted key is in its change, in the tombstone of its newest version, and in two older versions. */
+    private static final int ROWS_PER_KEY = 4;
+
+    /** What these rows have beside the key. */
+    private static final int OTHER_BYTES = 128;
+
+    private int keys;
+    private long bytes;
+
+    /** The limit for {@link #bytes} in this process. */
+    public static long bytesMax() {
+        return Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+    }
+
+    void add(ByteString key, boolean hasLease) {
+        keys++;
+        bytes += OTHER_BYTES
+                + (long) key.size() * (hasLease ? ROWS_PER_KEY + 1 : ROWS_PER_KEY)
+                + 2L * RowKeys.zeros(key);
+    }
+
+    public int keys() {
+        return keys;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+}

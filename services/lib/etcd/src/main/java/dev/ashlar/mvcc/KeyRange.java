@@ -1,0 +1,66 @@
+package dev.ashlar.mvcc;
+
+import com.google.protobuf.ByteString;
+
+/**
+ * Keys of a request, as etcd names them.
+ *
+ * @param key lowest key
+ * @param end first key above the range; empty for {@code key} alone, one zero byte for no upper bound
+ */
+public record KeyRange(ByteString key, ByteString end) {
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    public boolean isOneKey() {
+        return end.isEmpty();
+    }
+
+    private boolean isOpen() {
+        return end.equals(ZERO);
+    }
+
+    /** Whether no key can be in the range. */
+    public boolean isEmpty() {
+        return !isOneKey() && !isOpen() && compare(key, end) >= 0;
+    }
+
+    public boolean contains(ByteString candidate) {
+        if (isOneKey()) {
+            return candidate.equals(key);
+        }
+        return compare(candidate, key) >= 0 && (isOpen() || compare(candidate, end) < 0);
+    }
+
+    /** Whether every key of another range is in this one. */
+    public boolean covers(KeyRange other) {
+        if (other.isOneKey() || isOneKey()) {
+            return other.isOneKey() && contains(other.key);
+        }
+        return compare(other.key, key) >= 0 && (isOpen() || (!other.isOpen() && compare(other.end, end) <= 0));
+    }
+
+    /** Lowest row of a kind that sorts by keys. */
+    byte[] low(RowKeys rows, byte kind) {
+        return rows.from(kind, key);
+    }
+
+    /** First row above those of the range. */
+    byte[] high(RowKeys rows, byte kind) {
+        if (isOpen()) {
+            return rows.end(kind);
+        }
+        return rows.from(kind, isOneKey() ? key.concat(ZERO) : end);
+    }
+
+    /** The order of keys. Protobuf's own comparator allocates two iterators for each comparison. */
+    public static int compare(ByteString one, ByteString other) {
+        int common = Math.min(one.size(), other.size());
+        for (int i = 0; i < common; i++) {
+            int order = Byte.compareUnsigned(one.byteAt(i), other.byteAt(i));
+            if (order != 0) {
+                return order;
+            }
+        }
+        return Integer.compare(one.size(), other.size());
+    }
+}

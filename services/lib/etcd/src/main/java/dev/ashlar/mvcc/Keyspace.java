@@ -1,0 +1,352 @@
+package dev.ashlar.mvcc;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.CopyStatus;
+import dev.ashlar.etcd.proto.HashKVRequest;
+import dev.ashlar.etcd.proto.HashKVResponse;
+import dev.ashlar.etcd.proto.HashResponse;
+import dev.ashlar.etcd.proto.JoinState;
+import dev.ashlar.etcd.proto.KeyValue;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
+import dev.ashlar.etcd.proto.LeaseExpiry;
+import dev.ashlar.etcd.proto.LeaseLeasesResponse;
+import dev.ashlar.etcd.proto.LeaseRow;
+import dev.ashlar.etcd.proto.LeaseStatus;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveRequest;
+import dev.ashlar.etcd.proto.LeaseTimeToLiveResponse;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RangeResponse;
+import dev.ashlar.etcd.proto.SavedRow;
+import dev.ashlar.etcd.proto.TxnRequest;
+
+/**
+ * Reads of one keyspace: its keys with their versions, and its leases, with the semantics of etcd. Reads at a revision work
+ * until that revision is compacted. The rows of data formats 3 and 4 are read alike.
+ *
+ * <p>One thread at a time: the engine thread for a {@link WritableKeyspace}, any thread for a keyspace on a view.
+ */
+public class Keyspace {
+    /** Revision of a keyspace without any change, as in etcd. */
+    public static final long FIRST_REVISION = 1;
+
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    private static final long SECOND_MS = 1_000;
+    /** What a lease, or a key of a lease beside its bytes, counts in a list. */
+    private static final int LISTED_BYTES = 16;
+
+    /** The rows with the changes of the present command. */
+    protected final Overlay command;
+
+    protected final RowKeys rows;
+    protected final Versions versions;
+    protected final LeaseTable leases;
+    protected KeyspaceCounters counters;
+    final ReadBudget budget;
+
+    Keyspace(Table table, int number, ReadBudget budget) throws IOException {
+        this.command = new Overlay(table);
+        this.rows = new RowKeys(number);
+        this.budget = budget;
+        this.versions = new Versions(command, rows, budget);
+        this.leases = new LeaseTable(command, rows);
+        this.counters = counters(table, number);
+    }
+
+    /** Opens a keyspace for reads that are not part of a command. */
+    public static Keyspace view(Table table, int number) throws IOException {
+        return new Keyspace(table, number, ReadBudget.ofReads());
+    }
+
+    /** Reads the counters of a keyspace. */
+    public static KeyspaceCounters counters(Table table, int number) throws IOException {
+        Optional<byte[]> row = table.get(new RowKeys(number).counters());
+        return row.isPresent()
+                ? KeyspaceCounters.parseFrom(row.get())
+                : KeyspaceCounters.newBuilder().setRevision(FIRST_REVISION).build();
+    }
+
+    /** Reads users and roles. */
+    public AuthRow readAuth() throws IOException {
+        Optional<byte[]> users = command.get(rows.users());
+        return users.isPresent() ? AuthRow.parseFrom(users.get()) : AuthRow.getDefaultInstance();
+    }
+
+    /** The rows, with the changes of the present command. */
+    public Table rows() {
+        return command;
+    }
+
+    /** Size of all stored changes. */
+    public long bytes() {
+        return counters.getBytes();
+    }
+
+    /** Revision of the last change. */
+    public long revision() {
+        return counters.getRevision();
+    }
+
+    /** Lowest revision at which reads are possible; 0 when nothing was compacted. */
+    public long compacted() {
+        return counters.getCompacted();
+    }
+
+    /** Whether a {@link Cleaning} has rows to look at, or keys of a lease to delete. */
+    public boolean needsCleaning() {
+        return counters.getCleaning() || isRevoking();
+    }
+
+    /** Whether the keys of a lease are being deleted by several log entries. The keyspace refuses requests meanwhile. */
+    public boolean isRevoking() {
+        return counters.hasRevocation();
+    }
+
+    /** Whether {@code /v1/kv} has the same keys, or is about to have them. */
+    public boolean isJoined() {
+        return counters.getJoin() != JoinState.SEPARATE;
+    }
+
+    /** Whether {@code /v1/kv} may still have other keys. */
+    public boolean isJoining() {
+        return counters.getJoin() == JoinState.JOINING;
+    }
+
+    // ---- Backups
+
+    /** Whether parts of a backup, or of the copy of an etcd, are still to come. */
+    public boolean isBeingRestored() {
+        return counters.getRestoring();
+    }
+
+    /** Whether the restore in progress is the copy of a running etcd. */
+    public boolean isBeingCopied() {
+        return counters.getRestoring() && counters.hasCopy();
+    }
+
+    /** The keys of a copy after a key, before or after its cutover. */
+    public Applied copied(ByteString last) throws IOException {
+        CopyStatus.Builder status = CopyStatus.newBuilder();
+        if (counters.hasCopy() && !counters.getCopy().getDiscarding()) {
+            status.setState(isBeingCopied() ? CopyStatus.State.COPYING : CopyStatus.State.CUT_OVER)
+                    .setProgress(counters.getCopy())
+                    .addAllKeys(keysAfter(last));
+        }
+        return new Applied(status.build(), counters.getRevision());
+    }
+
+    /**
+     * Returns what a backup has of this keyspace, part by part.
+     *
+     * @param last last row of the previous part; empty for the first part
+     * @return an empty list at the end, and for a keyspace that nobody has changed
+     */
+    public List<SavedRow> saved(Optional<SavedRow> last) throws IOException {
+        return new SavedRows(versions, leases, counters).next(last, readAuth());
+    }
+
+    /** Whether all data is that of {@code /v1/kv}: no client of etcd's API has changed a key, or has a lease or a user. */
+    public boolean isHttpOnly() throws IOException {
+        return isJoined()
+                && !counters.getUsed()
+                && leaseCount(1) == 0
+                && readAuth().equals(AuthRow.getDefaultInstance());
+    }
+
+    /** The next keys in their order, about a mebibyte of them; empty at the end. */
+    public List<KeyValue> keysAfter(ByteString last) throws IOException {
+        return new SavedRows(versions, leases, counters)
+                .keysAfter(last).stream().map(row -> row.getKey().getKv()).toList();
+    }
+
+    // ---- Reads
+
+    /** Makes long reads of a view fail once nobody waits for their answer. */
+    public Keyspace until(BooleanSupplier isAbandoned) {
+        budget.stopWhen(isAbandoned);
+        return this;
+    }
+
+    /** Makes reads of a view grow a reservation as they go. They throw a {@link NoRoomException} when it cannot grow. */
+    public Keyspace within(Reservation memory) {
+        budget.reserveFrom(memory);
+        return this;
+    }
+
+    /** Answers a range, or refuses it at a revision that cannot be read. */
+    RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {
+        check(request);
+        return RangeRead.run(versions, budget, request);
+    }
+
+    private void check(RangeRequest request) {
+        if (request.getRevision() > counters.getRevision()) {
+            throw EtcdError.FUTURE_REVISION.exception();
+        }
+        if (request.getRevision() > 0 && request.getRevision() < counters.getCompacted()) {
+            throw EtcdError.COMPACTED.exception();
+        }
+    }
+
+    public Applied range(RangeRequest request) throws IOException {
+        checkThatOpen();
+        return answered(rangeOf(request).build());
+    }
+
+    /** Answers a range with its first keys; see {@link RangeRead#part}. */
+    public Applied part(RangeRequest request) throws IOException {
+        checkThatOpen();
+        check(request);
+        return answered(RangeRead.part(versions, budget, request).build());
+    }
+
+    /** Whether a transaction changes nothing, so that {@link #read} can run it. */
+    public static boolean readsOnly(TxnRequest txn) {
+        return EtcdTxn.readsOnly(txn);
+    }
+
+    /** Runs a transaction that changes nothing. */
+    public Applied read(TxnRequest txn) throws IOException {
+        checkThatOpen();
+        Revision unused = new Revision(this, Sequencer.NONE);
+        return answered(EtcdTxn.run(this, versions, unused, txn));
+    }
+
+    /** @param nowMs time of the leader */
+    public Applied timeToLive(LeaseTimeToLiveRequest request, long nowMs) throws IOException {
+        LeaseTimeToLiveResponse.Builder answer =
+                LeaseTimeToLiveResponse.newBuilder().setID(request.getID());
+        Optional<LeaseRow> lease = leases.get(request.getID());
+        if (lease.isEmpty()) {
+            return answered(answer.setTTL(-1).build());
+        }
+        answer.setGrantedTTL(lease.get().getTtlS())
+                .setTTL(Math.max(0, (lease.get().getExpiresAtMs() - nowMs) / SECOND_MS));
+        if (request.getKeys()) {
+            leases.forEachKey(request.getID(), key -> {
+                budget.retain(key.size() + LISTED_BYTES);
+                answer.addKeys(key);
+            });
+        }
+        return answered(answer.build());
+    }
+
+    public Applied leases() throws IOException {
+        LeaseLeasesResponse.Builder answer = LeaseLeasesResponse.newBuilder();
+        leases.forEach(lease -> {
+            budget.retain(2 * LISTED_BYTES);
+            answer.addLeases(LeaseStatus.newBuilder().setID(lease));
+            return true;
+        });
+        return answered(answer.build());
+    }
+
+    /** Number of leases, counted up to a limit. */
+    public int leaseCount(int max) throws IOException {
+        int[] count = {0};
+        leases.forEach(lease -> ++count[0] < max);
+        return count[0];
+    }
+
+    /**
+     * Checksum of the keys as they were at a revision. A compaction to that revision changes nothing in the answer, so
+     * clients can compare answers from before and after it.
+     */
+    public Applied hash(HashKVRequest request) throws IOException {
+        check(RangeRequest.newBuilder().setRevision(request.getRevision()).build());
+        long revision = request.getRevision() <= 0 ? counters.getRevision() : request.getRevision();
+        return answered(HashKVResponse.newBuilder()
+                .setHash(hashAt(revision))
+                .setCompactRevision(
+                        request.getRevision() == counters.getCompacted()
+                                ? counters.getCompactedBefore()
+                                : counters.getCompacted())
+                .setHashRevision(revision)
+                .build());
+    }
+
+    /** Checksum of the keys as they are. */
+    public Applied hash() throws IOException {
+        return answered(HashResponse.newBuilder()
+                .setHash(hashAt(counters.getRevision()))
+                .build());
+    }
+
+    private int hashAt(long revision) throws IOException {
+        CRC32C checksum = new CRC32C();
+        // Clients take 0 for no answer, which no keys would have.
+        checksum.update(1);
+        RangeRequest.Builder rest = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
+        if (revision < counters.getRevision()) {
+            rest.setRevision(revision);
+        }
+        RangeResponse.Builder part;
+        do {
+            budget.begin();
+            part = RangeRead.part(versions, budget, rest.build());
+            for (KeyValue found : part.getKvsList()) {
+                checksum.update(found.toByteArray());
+                rest.setKey(found.getKey().concat(ZERO));
+            }
+        } while (part.getMore());
+        return (int) checksum.getValue();
+    }
+
+    private Applied answered(Message answer) {
+        checkThatOpen();
+        return new Applied(answer, counters.getRevision());
+    }
+
+    /** Refuses a request of a client while the keyspace has only a part of its keys. */
+    public final void checkThatOpen() {
+        if (counters.getRestoring()) {
+            throw (isBeingCopied() ? EtcdError.COPYING : EtcdError.RESTORING).exception();
+        }
+        if (isJoining()) {
+            throw EtcdError.JOINING.exception();
+        }
+        if (isRevoking()) {
+            throw EtcdError.REVOKING.exception();
+        }
+    }
+
+    /** Reads one page of changes. A restore begins by deleting all history, which counts as compacted from then on. */
+    public Changes changes(ChangeQuery query) throws IOException {
+        if (!counters.getRestoring()) {
+            return new ChangeReader(command, rows, versions, counters).read(query);
+        }
+        long compacted = firstAfterHistory();
+        return new Changes(List.of(), counters.getRevision(), 0, compacted, compacted);
+    }
+
+    /** The revision after the last change; 0 when there has been no change. */
+    final long firstAfterHistory() {
+        return counters.getRevision() == FIRST_REVISION ? 0 : counters.getRevision() + 1;
+    }
+
+    /**
+     * Expiries that a leader proposes at a time, the earliest first.
+     *
+     * @param fromMs no lease that still exists expires earlier; deleted rows before it cost nothing then
+     */
+    public List<LeaseExpiry> dueLeases(long fromMs, long nowMs, int max) throws IOException {
+        return isBeingRestored() ? List.of() : leases.due(fromMs, nowMs, max);
+    }
+
+    /** When the next lease expires after a time; {@link Long#MAX_VALUE} without one. */
+    public long nextExpiryMs(long afterMs) throws IOException {
+        return leases.due(afterMs, Long.MAX_VALUE - 1, 1).stream()
+                .mapToLong(LeaseExpiry::getExpiresAtMs)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+    }
+}

@@ -1,0 +1,254 @@
+package dev.ashlar.mvcc;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+
+import dev.ashlar.etcd.proto.CompactionRequest;
+import dev.ashlar.etcd.proto.CompactionResponse;
+import dev.ashlar.etcd.proto.JoinState;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceCounters;
+import dev.ashlar.etcd.proto.LeaseRevokeResponse;
+import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.proto.Revocation;
+
+/**
+ * A keyspace as data format 4 changes it. One keyspace of each shard is its <em>key table</em>: it also holds the keys of
+ * {@code /v1/kv}, which writes them through {@link #revisionOfKv}.
+ *
+ * <ol>
+ *   <li>The keys of a lease go in one revision. When they are too many for one log entry, each {@link Cleaning} deletes more,
+ *       and the keyspace refuses everything but keep-alives until the last one. The revision is visible only then.
+ *   <li>Writes pay for the cleaning after a compaction, so that it keeps up with them however long the leader's queue is.
+ * </ol>
+ *
+ * <p>Applying thread only.
+ */
+public final class MvccKeyspace extends WritableKeyspace {
+    /** Limits for the keys of a lease that one log entry deletes, since all shards wait meanwhile. */
+    static final int REVOKED_KEYS_MAX = 10_000;
+
+    static final long REVOKED_BYTES_MAX = 4 << 20;
+
+    /**
+     * Keys that each entry deletes of a larger lease. Such entries follow each other at once, and a busy store that needs an
+     * election timeout for one would lose its leadership before it can acknowledge the revocation.
+     */
+    private static final int REVOCATION_STEP_KEYS = 2_000;
+
+    /** Changes after which a step of cleaning is due. A step looks at four times as many rows. */
+    static final long CLEANING_DEBT_MAX = 500;
+
+    /** A change of a large value counts as hundreds, so a long entry could take hundreds of steps of cleaning. */
+    private static final long UNCHECKED_CHANGES_MAX = 64;
+
+    private Sequencer sequencer = Sequencer.NONE;
+    private Optional<Retention> retention = Optional.empty();
+    private Optional<Revision> ofKv = Optional.empty();
+
+    MvccKeyspace(Table.Changing table, int number, ReadBudget budget) throws IOException {
+        super(table, number, budget);
+    }
+
+    /** Opens a keyspace whose commands have limits of their own. */
+    public static MvccKeyspace open(Table.Changing table, int number) throws IOException {
+        return new MvccKeyspace(table, number, ReadBudget.ofCommands());
+    }
+
+    @Override
+    public Applied apply(KeyspaceCommand request, long nowMs) throws IOException {
+        Applied applied = super.apply(request, nowMs);
+        maintain(nowMs);
+        return applied;
+    }
+
+    @Override
+    protected Message execute(KeyspaceCommand request, long nowMs) throws IOException {
+        boolean passes =
+                switch (request.getRequestCase()) {
+                    case JOINING -> true;
+                    case CLEANING -> !counters.getRestoring();
+                    case RESTORATION -> counters.getRestoring();
+                    case LEASE_KEEP_ALIVE -> isRevoking();
+                    default -> false;
+                };
+        if (!passes) {
+            checkThatOpen();
+        }
+        checkQuota(request);
+        return switch (request.getRequestCase()) {
+            case PUT -> changing(revision -> revision.put(request.getPut()));
+            case DELETE_RANGE -> changing(revision -> revision.deleteRange(request.getDeleteRange()));
+            case TXN -> changing(revision -> EtcdTxn.run(this, versions, revision, request.getTxn()));
+            case COMPACTION -> compact(request.getCompaction());
+            case LEASE_GRANT -> grant(request.getLeaseGrant(), nowMs);
+            case LEASE_REVOKE -> revoke(request.getLeaseRevoke(), nowMs);
+            case LEASE_KEEP_ALIVE -> keepAlive(request.getLeaseKeepAlive(), nowMs);
+            case LEASE_EXPIRY -> expire(request.getLeaseExpiry(), nowMs);
+            case CLEANING -> isRevoking() ? deleteKeys(counters.getRevocation()) : clean();
+            case AUTH_CHANGE -> change(request.getAuthChange());
+            case RESTORATION -> restore(request.getRestoration(), nowMs);
+            case JOINING -> CompactionResponse.getDefaultInstance();
+            case CREATION, DELETION, MIGRATION, REQUEST_NOT_SET ->
+                throw new IOException("a command of a newer version is in the log");
+        };
+    }
+
+    private Message restore(Restoration part, long nowMs) throws IOException {
+        return part.hasCopy()
+                ? new EtcdCopy(this, sequencer).apply(part.getCopy(), nowMs)
+                : restored(part, new KeyspaceRestorer(this, sequencer).restore(part, auth(), nowMs));
+    }
+
+    /** Changes of a request. */
+    private interface Change {
+        Message apply(Revision revision) throws IOException;
+    }
+
+    private Message changing(Change change) throws IOException {
+        Revision revision = new Revision(this, sequencer);
+        Message response = change.apply(revision);
+        if (revision.nextChange() > 0) {
+            counters = revision.commit(counters)
+                    .setRevision(revision.current())
+                    .setUsed(true)
+                    .build();
+        }
+        return response;
+    }
+
+    // ---- Leases
+
+    /** Whether a response says that a revocation needs another {@link Cleaning}. */
+    public static boolean isUnfinished(Applied applied) {
+        return applied.answer() instanceof Revocation;
+    }
+
+    @Override
+    protected Message end(long lease, long nowMs) throws IOException {
+        leases.end(lease);
+        return deleteKeys(Revocation.newBuilder().setLease(lease).build());
+    }
+
+    private Message deleteKeys(Revocation revocation) throws IOException {
+        List<ByteString> found = new ArrayList<>();
+        StepLimit limit = new StepLimit(isRevoking() ? REVOCATION_STEP_KEYS : REVOKED_KEYS_MAX, REVOKED_BYTES_MAX);
+        leases.forEachKeyAfter(revocation.getLease(), revocation.getLastKey(), key -> {
+            found.add(key);
+            return limit.add(key.size());
+        });
+        List<ByteString> keys =
+                limit.isReached() ? found.subList(0, Math.min(found.size(), REVOCATION_STEP_KEYS)) : found;
+        DeletionSize size = new DeletionSize();
+        keys.forEach(key -> size.add(key, true));
+        command.expect(size.bytes());
+        Revision revision = new Revision(this, sequencer);
+        for (ByteString key : keys) {
+            revision.delete(key);
+        }
+        KeyspaceCounters.Builder next = revision.commit(counters);
+        if (limit.isReached()) {
+            counters = next.setRevocation(revocation.toBuilder()
+                            .setNextChange(revision.nextChange())
+                            .setLastKey(keys.getLast()))
+                    .build();
+            return counters.getRevocation();
+        }
+        counters = next.clearRevocation().setRevision(revision.current()).build();
+        return LeaseRevokeResponse.getDefaultInstance();
+    }
+
+    // ---- Compaction
+
+    private Message clean() throws IOException {
+        if (counters.getCleaning()) {
+            Cleaner cleaner = new Cleaner(this, sequencer.firstInHistory());
+            ByteString next = cleaner.step(counters.getCleanedTo(), counters.getCompacted());
+            counters = counters.toBuilder()
+                    .setBytes(counters.getBytes() - cleaner.freedBytes())
+                    .setCleanedTo(next)
+                    .setCleaning(!next.isEmpty())
+                    .clearCleaningDebt()
+                    .build();
+        }
+        return CompactionResponse.getDefaultInstance();
+    }
+
+    /** Compacts and cleans as far as is due after a command. */
+    private void maintain(long nowMs) throws IOException {
+        if (!counters.getRestoring() && !isRevoking()) {
+            if (counters.getCleaningDebt() >= CLEANING_DEBT_MAX) {
+                clean();
+            }
+            long old = retention.map(marks -> marks.due(counters, nowMs)).orElse(0L);
+            if (old > 0) {
+                compact(CompactionRequest.newBuilder().setRevision(old).build());
+            }
+        }
+        write();
+    }
+
+    /** Estimate of the changes that the next entry can make without paying for a step of cleaning. */
+    public long changesBeforeCleaning() {
+        return counters.getCleaning()
+                ? Math.min(UNCHECKED_CHANGES_MAX, CLEANING_DEBT_MAX - 1 - counters.getCleaningDebt())
+                : Long.MAX_VALUE;
+    }
+
+    /** The shard's time from which a {@link Cleaning} has something to do; {@link Long#MAX_VALUE} for never. */
+    public long nextCleaningMs() {
+        if (counters.getRestoring()) {
+            return Long.MAX_VALUE;
+        }
+        return needsCleaning()
+                ? 0
+                : retention.map(marks -> marks.nextMs(counters)).orElse(Long.MAX_VALUE);
+    }
+
+    // ---- The key table
+
+    /** Makes this keyspace the key table of its shard, until it is opened again. */
+    public void holdKeysOf(Sequencer kv, Retention.Window window) throws IOException {
+        sequencer = kv;
+        retention = Optional.of(new Retention(this, window));
+    }
+
+    /** Records whether all keys of {@code /v1/kv} are here. Until they are, etcd's API is refused. */
+    public void join(JoinState state) {
+        counters = counters.toBuilder().setJoin(state).build();
+        write();
+    }
+
+    /** The revision of the present command of {@code /v1/kv}, which cannot be refused once it has written. */
+    public Revision revisionOfKv() {
+        if (ofKv.isEmpty()) {
+            ofKv = Optional.of(new Revision(this, sequencer));
+        }
+        return ofKv.get();
+    }
+
+    /** Must be called after each command of {@code /v1/kv}. */
+    public void endCommandOfKv(long nowMs) throws IOException {
+        if (ofKv.isEmpty()) {
+            return;
+        }
+        Revision revision = ofKv.get();
+        ofKv = Optional.empty();
+        KeyspaceCounters.Builder next = revision.commit(counters);
+        if (counters.getRestoring()) {
+            next.setRestoredChanges(revision.nextChange());
+        } else if (!isRevoking()) {
+            next.setRevision(revision.current());
+        }
+        // A backup has the keys of the key table as items. Those of another keyspace it has only if the keyspace was
+        // used.
+        counters = next.setUsed(counters.getUsed() || (sequencer == Sequencer.NONE && revision.nextChange() > 0))
+                .build();
+        maintain(nowMs);
+    }
+}

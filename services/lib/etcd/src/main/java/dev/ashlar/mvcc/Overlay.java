@@ -1,0 +1,162 @@
+package dev.ashlar.mvcc;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/** Changes in memory over a table that does not have them yet. Not thread-safe. */
+public final class Overlay implements Table.Changing {
+
+    private final Table below;
+    private final ChangedRows changes = new ChangedRows();
+
+    /** The numbers of the rows that were changed before the last scan, by key. Most commands make no scan. */
+    private final TreeMap<byte[], Integer> sorted = new TreeMap<>(Arrays::compareUnsigned);
+
+    public Overlay(Table below) {
+        this.below = below;
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value) {
+        changes.set(key, value);
+    }
+
+    @Override
+    public void delete(byte[] key) {
+        changes.set(key, null);
+    }
+
+    @Override
+    public void expect(long bytes) {
+        if (below instanceof Table.Changing changing) {
+            changing.expect(changes.bytes() + bytes);
+        }
+    }
+
+    /** Number of changed rows. */
+    public int count() {
+        return changes.count();
+    }
+
+    /** Size of the keys and values of the changed rows. */
+    public long bytes() {
+        return changes.bytes();
+    }
+
+    /** Visits each changed row once, with its key and its value, which is null for a deleted row. */
+    public void forEach(BiConsumer<byte[], byte[]> visitor) {
+        for (int row = 0; row < changes.count(); row++) {
+            visitor.accept(changes.key(row), changes.value(row));
+        }
+    }
+
+    /** Forgets the changes. */
+    public void clear() {
+        changes.clear();
+        sorted.clear();
+    }
+
+    /** Hands the changes over without copying them, and forgets them. */
+    void moveTo(Table.Changing other) {
+        forEach((key, value) -> {
+            if (value == null) {
+                other.delete(key);
+            } else {
+                other.put(key, value);
+            }
+        });
+        clear();
+    }
+
+    @Override
+    public Optional<byte[]> get(byte[] key) throws IOException {
+        int row = changes.find(key);
+        return row < 0 ? below.get(key) : Optional.ofNullable(changes.value(row));
+    }
+
+    @Override
+    public Optional<Head> head(byte[] key, int bytesMax) throws IOException {
+        int row = changes.find(key);
+        return row < 0
+                ? below.head(key, bytesMax)
+                : Optional.ofNullable(changes.value(row)).map(value -> new Head(value, value.length));
+    }
+
+    @Override
+    public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
+        if (Arrays.compareUnsigned(low, high) < 0) {
+            sort();
+            Merge merge = new Merge(sorted.subMap(low, true, high, false), visitor);
+            below.scan(low, high, merge);
+            merge.rest();
+        }
+    }
+
+    @Override
+    public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+        if (Arrays.compareUnsigned(low, high) < 0) {
+            sort();
+            Merge merge = new Merge(sorted.subMap(low, true, high, false).descendingMap(), visitor);
+            below.scanBackward(low, high, merge);
+            merge.rest();
+        }
+    }
+
+    private void sort() {
+        for (int row = sorted.size(); row < changes.count(); row++) {
+            sorted.put(changes.key(row), row);
+        }
+    }
+
+    /** Visits the changed rows among those of the table below. */
+    private final class Merge implements Visitor {
+        private final Iterator<Map.Entry<byte[], Integer>> changed;
+        private final Comparator<? super byte[]> order;
+        private final Visitor visitor;
+        private Map.Entry<byte[], Integer> next;
+        private boolean goesOn = true;
+
+        Merge(NavigableMap<byte[], Integer> changed, Visitor visitor) {
+            this.changed = changed.entrySet().iterator();
+            this.order = changed.comparator();
+            this.visitor = visitor;
+            step();
+        }
+
+        private void step() {
+            next = changed.hasNext() ? changed.next() : null;
+        }
+
+        private void visitNext() throws IOException {
+            byte[] value = changes.value(next.getValue());
+            goesOn = value == null || visitor.visit(next.getKey(), value);
+            step();
+        }
+
+        @Override
+        public boolean visit(byte[] key, byte[] value) throws IOException {
+            while (goesOn && next != null && order.compare(next.getKey(), key) < 0) {
+                visitNext();
+            }
+            if (goesOn && next != null && Arrays.equals(next.getKey(), key)) {
+                visitNext();
+            } else if (goesOn) {
+                goesOn = visitor.visit(key, value);
+            }
+            return goesOn;
+        }
+
+        void rest() throws IOException {
+            while (goesOn && next != null) {
+                visitNext();
+            }
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.ashlar.mvcc;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.etcd.proto.KeyVersion;
+
+/**
+ * The numbers and the history of {@code /v1/kv}, for the keyspace that holds its keys. Each change of a key that
+ * {@code /v1/kv} can name takes the next number, whichever API has made it. Applying thread only.
+ */
+public interface Sequencer {
+    /** For a keyspace that only etcd's API reaches. */
+    Sequencer NONE = new Sequencer() {
+        @Override
+        public long last() {
+            return 0;
+        }
+
+        @Override
+        public boolean canName(ByteString key) {
+            return false;
+        }
+
+        @Override
+        public long firstInHistory() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
+        public void changed(Change change) {
+            // No change has a number.
+        }
+    };
+
+    /**
+     * A change that has taken a number.
+     *
+     * @param value empty for a deletion
+     */
+    record Change(ByteString key, Optional<KeyVersion> before, KeyVersion after, ByteString value) {}
+
+    /** The last number that was taken. */
+    long last();
+
+    /** Whether a key is one that {@code /v1/kv} can name. */
+    boolean canName(ByteString key);
+
+    /** The lowest number that the history may refer to. The values of such versions outlive a compaction. */
+    long firstInHistory();
+
+    /** Receives the changes of a command in their order, once the command can no longer be refused. */
+    void changed(Change change) throws IOException;
+}

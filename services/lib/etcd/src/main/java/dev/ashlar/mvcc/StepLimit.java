@@ -1,0 +1,33 @@
+package dev.ashlar.mvcc;
+
+/**
+ * Limit for the rows that one step collects in memory. It counts their keys too, since a key of etcd's API may be as large as a
+ * request.
+ */
+final class StepLimit {
+    /** More than the longest key of a row, so that a step has at least two rows. */
+    static final long KEY_BYTES_MAX = 8 << 20;
+
+    private int rowsLeft;
+    private long bytesLeft;
+
+    StepLimit(int rows) {
+        this(rows, KEY_BYTES_MAX);
+    }
+
+    StepLimit(int rows, long keyBytes) {
+        rowsLeft = rows;
+        bytesLeft = keyBytes;
+    }
+
+    /** Counts a row, and returns whether there is room for another. */
+    boolean add(int keyBytes) {
+        rowsLeft--;
+        bytesLeft -= keyBytes;
+        return !isReached();
+    }
+
+    boolean isReached() {
+        return rowsLeft <= 0 || bytesLeft <= 0;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.ashlar.store.etcd.adapter;
+
+import java.util.Optional;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Resource;
+import dev.ashlar.etcd.feed.ChangePages;
+import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.proto.ChangesRequest;
+import dev.ashlar.mvcc.ChangeQuery;
+import dev.ashlar.mvcc.Changes;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.ForwardedChanges;
+import dev.ashlar.store.config.StoreMemory;
+import dev.ashlar.store.etcd.local.LocalKeyspaces;
+import dev.ashlar.store.etcd.local.Permissions;
+import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+
+/**
+ * Source of the changes for etcd's watches: the local replica, or the leader while there is no replica or it is catching up.
+ * Also the leader's side of that. On event loops.
+ */
+@Singleton
+class ChangeFeed {
+    /** A page is parsed, encoded, and copied to the connection. */
+    private static final long COPIES = 3;
+
+    private final LocalKeyspaces local;
+    private final LeaderCalls leader;
+    private final Permissions permissions;
+    private final Load load;
+
+    @Inject
+    ChangeFeed(LocalKeyspaces local, LeaderCalls leader, Permissions permissions, StoreMemory memory) {
+        this.local = local;
+        this.leader = leader;
+        this.permissions = permissions;
+        this.load = Load.ofStore(memory.budget());
+    }
+
+    /** Reads a page, for which the caller has reserved memory. */
+    Future<Changes> read(int number, ChangeQuery query) {
+        Optional<Seen> seen = local.seen(number);
+        if (seen.isPresent() && (local.isSettled() || seen.get().revision() >= query.revision())) {
+            return local.changes(number, query);
+        }
+        return leader.changes(number, ForwardedChanges.request(query))
+                .map(response -> ForwardedChanges.page(query, response))
+                // A replica that knows the keyspace will catch up, and the watch waits for that.
+                .recover(cause -> Future.failedFuture(
+                        seen.isPresent() && cause instanceof EtcdException ? EtcdError.NO_LEADER.exception() : cause));
+    }
+
+    /** Fails when the leader passes no changes of a keyspace to other stores. */
+    Future<Void> checkServed(int number, long newest) {
+        return read(number, new ChangeQuery(newest + 1, 0, false, 1, true)).mapEmpty();
+    }
+
+    /** The encoded response to another store's {@link ChangesRequest}. Its memory is reserved until the listeners return. */
+    Future<byte[]> serve(int number, byte[] body) {
+        Optional<Seen> seen = local.seen(number);
+        if (seen.isEmpty()) {
+            return Future.failedFuture((local.isSettled() ? EtcdError.NO_KEYSPACE : EtcdError.NO_LEADER).exception());
+        }
+        if (!permissions.areNeeded() && seen.get().auth().getEnabled()) {
+            // Only a replica of its own tells a store what users may see.
+            return Future.failedFuture(EtcdError.NO_REPLICA.exception());
+        }
+        try {
+            Promise<byte[]> response = Promise.promise();
+            serve(number, ChangesRequest.parseFrom(body), response);
+            return response.future();
+        } catch (InvalidProtocolBufferException broken) {
+            return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
+        }
+    }
+
+    private void serve(int number, ChangesRequest request, Promise<byte[]> response) {
+        if (request.getBytesMax() > 0) {
+            int bytesMax = Math.min(request.getBytesMax(), ChangePages.PAGE_BYTES);
+            boolean isSmall = request.getStrict() && bytesMax <= ChangePages.SMALL_PAGE_BYTES;
+            ChangeQuery query = new ChangeQuery(
+                    request.getRevision(), request.getChange(), request.getPrevKv(), bytesMax, request.getStrict());
+            send(number, query, isSmall ? Budget.SMALL_BYTES : ChangePages.PAGE_RESERVED_BYTES, false, response);
+            return;
+        }
+        // A store of version 0.1 takes only whole revisions. Most of them fit into a page.
+        Promise<byte[]> page = Promise.promise();
+        page.future().onComplete(response::complete, cause -> {
+            if (cause instanceof EtcdException refused && refused.error() == EtcdError.ANSWER_TOO_LARGE) {
+                int bytesMax = ForwardedChanges.WHOLE_BYTES_MAX;
+                send(number, whole(request, bytesMax), COPIES * bytesMax, true, response);
+            } else {
+                response.fail(cause);
+            }
+        });
+        send(number, whole(request, ChangePages.PAGE_BYTES), ChangePages.PAGE_RESERVED_BYTES, true, page);
+    }
+
+    private static ChangeQuery whole(ChangesRequest request, int bytesMax) {
+        return new ChangeQuery(request.getRevision(), 0, request.getPrevKv(), bytesMax, false);
+    }
+
+    private void send(int number, ChangeQuery query, long bytes, boolean mustBeWhole, Promise<byte[]> response) {
+        load.ofKeyspace(number)
+                .reserve(Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future())
+                .onFailure(response::fail)
+                .onSuccess(memory -> local.changes(number, query)
+                        .map(page -> {
+                            if (mustBeWhole && page.isPartial()) {
+                                throw EtcdError.ANSWER_TOO_LARGE.exception();
+                            }
+                            return ForwardedChanges.response(page);
+                        })
+                        .onComplete(encoded -> {
+                            try (memory) {
+                                response.handle(encoded);
+                            }
+                        }));
+    }
+}

@@ -1,0 +1,160 @@
+package dev.ashlar.store.etcd.adapter;
+
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.vertx.core.Future;
+
+import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.ChangesRequest;
+import dev.ashlar.etcd.proto.CompactionRequest;
+import dev.ashlar.etcd.proto.CopyStep;
+import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceReport;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RangeResponse;
+import dev.ashlar.etcd.proto.StatusRequest;
+import dev.ashlar.etcd.proto.StatusResponse;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.etcd.local.Asker;
+import dev.ashlar.store.etcd.local.LocalAdministration;
+import dev.ashlar.store.etcd.local.LocalExecutor;
+import dev.ashlar.store.etcd.local.ThisStore;
+import dev.ashlar.store.forward.Failure;
+import dev.ashlar.store.forward.LeaderClient;
+import dev.ashlar.store.forward.Result;
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
+
+/** The requests for the store that leads the keyspaces, each with what the leader does for it. On event loops. */
+@Singleton
+public class LeaderCalls {
+    /** For requests that are about no keyspace in particular. */
+    private static final int NONE = 0;
+
+    private static final StatusRequest STATUS = StatusRequest.getDefaultInstance();
+
+    private final LeaderClient client;
+    private final LocalExecutor work;
+    private final LocalAdministration administration;
+    private final ThisStore store;
+    private final EtcdProtocol protocol;
+
+    @Inject
+    LeaderCalls(
+            LeaderClient client,
+            LocalExecutor work,
+            LocalAdministration administration,
+            ThisStore store,
+            StoreConfig config) {
+        this.client = client;
+        this.work = work;
+        this.administration = administration;
+        this.store = store;
+        this.protocol = new EtcdProtocol(config.name());
+    }
+
+    /** The encoded answer to a call of etcd's API. A follower serves reads of keys itself when it can. */
+    Future<byte[]> ask(int keyspace, Method method, Message request, Asker asker) {
+        return send(new EtcdProtocol.Request(method.name(), keyspace, request, asker, () -> work.leading()
+                .or(() -> work.reading(request))
+                .map(replica -> work.answer(replica, keyspace, request, asker))));
+    }
+
+    /** The first keys of a range. */
+    Future<RangeResponse> part(int keyspace, RangeRequest request, Asker asker) {
+        return send(new EtcdProtocol.Request(EtcdRoute.PART, keyspace, request, asker, () -> work.leading()
+                        .map(leading -> work.part(leading, keyspace, request, asker))))
+                .map(bytes -> read(() -> RangeResponse.parseFrom(bytes)));
+    }
+
+    /** Has the log apply a command of an administrator of the cluster. */
+    public Future<byte[]> apply(KeyspaceCommand command) {
+        return sendOwn(EtcdRoute.APPLY, NONE, command, leading -> administration.apply(leading, command));
+    }
+
+    /** The encoded response to a step that reads the copy of an etcd. */
+    public Future<byte[]> copied(int keyspace, CopyStep read) {
+        return sendOwn(
+                EtcdRoute.COPIED,
+                keyspace,
+                read,
+                leading -> administration.copied(leading, keyspace, read, thisStore()));
+    }
+
+    /** Compacts a keyspace at its present revision, as a client of etcd's API without a login does. Returns that revision. */
+    public Future<Long> compact(int keyspace) {
+        return position(keyspace)
+                .map(status -> status.getHeader().getRevision())
+                .compose(revision -> {
+                    CompactionRequest request =
+                            CompactionRequest.newBuilder().setRevision(revision).build();
+                    return ask(keyspace, Method.COMPACT, request, thisStore())
+                            .map(revision)
+                            .recover(failed ->
+                                    failed instanceof EtcdException refused && refused.error() == EtcdError.COMPACTED
+                                            ? Future.succeededFuture(revision)
+                                            : Future.failedFuture(failed));
+                });
+    }
+
+    /** All keyspaces. */
+    public Future<KeyspaceReport> report() {
+        return sendOwn(EtcdRoute.REPORT, NONE, STATUS, administration::report)
+                .map(bytes -> read(() -> KeyspaceReport.parseFrom(bytes)));
+    }
+
+    /** How far the leader is. */
+    Future<StatusResponse> position(int keyspace) {
+        return sendOwn(EtcdRoute.POSITION, keyspace, STATUS, leading -> administration.position(leading, keyspace))
+                .map(bytes -> read(() -> StatusResponse.parseFrom(bytes)));
+    }
+
+    /** The encoded page of changes for the watches of this store; see {@link ChangeFeed}. */
+    Future<byte[]> changes(int keyspace, ChangesRequest request) {
+        return send(new EtcdProtocol.Request(EtcdRoute.CHANGES, keyspace, request, thisStore(), Optional::empty));
+    }
+
+    private Asker thisStore() {
+        return new Asker("", store.member(), LeaderClient.NEVER_CANCELLED);
+    }
+
+    /** Sends a request of this store itself. */
+    private Future<byte[]> sendOwn(
+            String name, int keyspace, Message request, Function<Replica, Future<byte[]>> onLeader) {
+        return send(new EtcdProtocol.Request(
+                name, keyspace, request, thisStore(), () -> work.leading().map(onLeader)));
+    }
+
+    private Future<byte[]> send(EtcdProtocol.Request request) {
+        // A lock deletes the key of a waiter because its client has gone.
+        BooleanSupplier isCancelled = request.message() instanceof DeleteRangeRequest
+                ? LeaderClient.NEVER_CANCELLED
+                : request.asker().isGone();
+        return client.send(protocol, Replicas.KEYSPACES, request, isCancelled).compose(result -> switch (result) {
+            case Result.Served<Future<byte[]>> served -> served.value();
+            case Result.Failed<Future<byte[]>>(Failure failure) ->
+                Future.failedFuture(failure.etcdError().exception());
+        });
+    }
+
+    private interface Parsed<T> {
+        T get() throws InvalidProtocolBufferException;
+    }
+
+    private static <T> T read(Parsed<T> answer) {
+        try {
+            return answer.get();
+        } catch (InvalidProtocolBufferException broken) {
+            throw EtcdError.UNREADABLE.exception();
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.ashlar.store.etcd.admin;
+
+import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.Router;
+
+import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.proto.SavedRow;
+import dev.ashlar.etcd.server.FieldCount;
+import dev.ashlar.store.etcd.adapter.EtcdBackends;
+import dev.ashlar.store.etcd.adapter.EtcdRoute;
+import dev.ashlar.store.etcd.adapter.LeaderCalls;
+import dev.ashlar.store.etcd.adapter.Problems;
+import dev.ashlar.store.http.Bodies;
+import dev.ashlar.store.http.RouteSupport;
+
+/**
+ * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, in the order of the
+ * backup. The first request may have none. With {@code check=true} it only says whether the cluster takes them. A request may
+ * be sent twice.
+ */
+@Singleton
+class RestoreRoute {
+    private static final String PATH = "/v1/keyspaces/:name/rows";
+    private static final int BACKUP_CHARS_MAX = 100;
+
+    private final Bodies bodies;
+    private final EtcdBackends backends;
+    private final LeaderCalls leader;
+    private final RouteSupport calls;
+    private final KeyspaceAudit audit;
+
+    @Inject
+    RestoreRoute(Bodies bodies, EtcdBackends backends, LeaderCalls leader, RouteSupport calls, KeyspaceAudit audit) {
+        this.bodies = bodies;
+        this.backends = backends;
+        this.leader = leader;
+        this.calls = calls;
+        this.audit = audit;
+    }
+
+    void register(@Observes Router router) {
+        calls.post(router, PATH, this::handle);
+    }
+
+    private void handle(HttpServerRequest request, String keyspace) {
+        QueryString query = QueryString.parse(request.query(), Set.of("backup", "check", "end_leases"));
+        String backup = query.text("backup");
+        boolean onlyCheck = query.flag("check");
+        boolean endsLeases = query.flag("end_leases");
+        if (backup.isEmpty() || backup.length() > BACKUP_CHARS_MAX) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "parameter 'backup' must identify the backup, in 1 to " + BACKUP_CHARS_MAX + " characters");
+        }
+        backends.checkName(keyspace);
+        Actor actor = audit.actor(request);
+        bodies.read(
+                request,
+                EtcdRoute.BYTES_MAX,
+                body -> calls.guarded(request, () -> {
+                    Restoration part = rows(request, body, backup).toBuilder()
+                            .setOnlyCheck(onlyCheck)
+                            .setEndsLeases(endsLeases)
+                            .build();
+                    restore(keyspace, part, actor)
+                            .onSuccess(done ->
+                                    request.response().setStatusCode(204).end())
+                            .onFailure(failed -> calls.fail(request, Problems.of(failed)));
+                }),
+                refused -> calls.fail(request, refused));
+    }
+
+    private Future<?> restore(String keyspace, Restoration part, Actor actor) {
+        Future<?> applied = backends.number(keyspace)
+                .compose(number -> leader.apply(KeyspaceCommand.newBuilder()
+                        .setKeyspace(number)
+                        .setRestoration(part)
+                        .build()));
+        boolean isLast = part.getRowsCount() > 0 && part.getRowsList().getLast().hasRevision();
+        return isLast && !part.getOnlyCheck()
+                ? audit.event(
+                        "keyspace_restored",
+                        actor,
+                        "restore keyspace " + keyspace + " from backup " + LogLine.escape(part.getBackup()),
+                        applied)
+                : applied;
+    }
+
+    private static Restoration rows(HttpServerRequest request, byte[] body, String backup) {
+        Restoration.Builder part = Restoration.newBuilder().setBackup(backup);
+        try {
+            FieldCount count = new FieldCount(Integer.MAX_VALUE);
+            Descriptor type = ParsedBodies.type("SavedRow");
+            for (ByteBuffer left = ByteBuffer.wrap(body); left.hasRemaining(); ) {
+                count.add(nextRow(left), type);
+            }
+            ParsedBodies.reserve(request, count);
+            for (ByteBuffer left = ByteBuffer.wrap(body); left.hasRemaining(); ) {
+                part.addRows(SavedRow.parseFrom(nextRow(left)));
+            }
+            return part.build();
+        } catch (BufferUnderflowException | IndexOutOfBoundsException | IOException wrong) {
+            throw new ApiException(ErrorCode.INVALID_ARGUMENT, "the body has no rows of a backup. Nothing was changed");
+        }
+    }
+
+    private static CodedInputStream nextRow(ByteBuffer left) {
+        int length = left.getInt();
+        ByteBuffer row = left.slice(left.position(), length);
+        left.position(left.position() + length);
+        return CodedInputStream.newInstance(row);
+    }
+}

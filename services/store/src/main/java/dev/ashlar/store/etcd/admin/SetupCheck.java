@@ -1,0 +1,90 @@
+package dev.ashlar.store.etcd.admin;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.List;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.access.token.Token;
+import dev.ashlar.common.disk.FreeSpace;
+import dev.ashlar.common.protobuf.KeyspaceSetup;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.config.HistoryRetention;
+import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.etcd.local.DeclaredRetention;
+import dev.ashlar.store.etcd.local.ThisStore;
+import dev.ashlar.store.membership.ClusterMap;
+
+/** Collects the {@link KeyspaceSetup} of this store for {@code ashlar migrate}. */
+@Singleton
+class SetupCheck {
+    /** {@code make-tokens} adds this token to every cluster, for its Jobs. */
+    private static final String JOB_TOKEN = "gate";
+
+    private final Vertx vertx;
+    private final StoreConfig config;
+    private final Access access;
+    private final ThisStore store;
+    private final ClusterMap map;
+    private final DeclaredRetention retention;
+
+    @Inject
+    SetupCheck(
+            Vertx vertx,
+            StoreConfig config,
+            Access access,
+            ThisStore store,
+            ClusterMap map,
+            DeclaredRetention retention) {
+        this.vertx = vertx;
+        this.config = config;
+        this.access = access;
+        this.store = store;
+        this.map = map;
+        this.retention = retention;
+    }
+
+    Future<KeyspaceSetup> of(String keyspace) {
+        return vertx.executeBlocking(() -> collect(keyspace), false);
+    }
+
+    private KeyspaceSetup collect(String keyspace) throws IOException {
+        List<Token> tokens = access.clientTokens().stream()
+                .filter(token -> !token.isAdmin() && !token.name().equals(JOB_TOKEN))
+                .filter(token -> !token.in(keyspace).grants().isEmpty())
+                .toList();
+        boolean isDefault = keyspace.equals(Keyspaces.DEFAULT_NAME);
+        boolean tokensSelect = !tokens.isEmpty()
+                && tokens.stream().allMatch(token -> token.onlyKeyspace().isPresent());
+        ClientHost host = ClientHost.of(
+                keyspace,
+                config.advertiseHost(),
+                tokensSelect || (isDefault && !config.etcdRequireKeyspace()),
+                SetupCheck::resolves);
+        String scheme = config.tlsDir().isPresent() ? "https://" : "http://";
+        return new KeyspaceSetup(
+                store.header(0).getClusterId(),
+                host.isService(),
+                config.etcdPort() == 0 ? "" : scheme + host.name() + ":" + config.etcdPort(),
+                host.isKnown() ? "" : host.name(),
+                access.isOn(),
+                !tokens.isEmpty(),
+                Math.max(0, FreeSpace.of(Path.of(config.dataDir())) - config.minFreeBytes()),
+                (isDefault && map.shards() == 1) || !retention.of(keyspace).equals(HistoryRetention.ALL));
+    }
+
+    private static boolean resolves(String host) {
+        try {
+            return InetAddress.getAllByName(host).length > 0;
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
+    }
+}

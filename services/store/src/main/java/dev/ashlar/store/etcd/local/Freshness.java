@@ -1,0 +1,78 @@
+package dev.ashlar.store.etcd.local;
+
+import java.util.function.BooleanSupplier;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.google.protobuf.Message;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.etcd.call.RequestMapper;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.raft.Scope;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
+
+/** Read barriers of etcd's API: they complete when the local replica is recent enough for a request. On event loops. */
+@Singleton
+public class Freshness {
+    private final Vertx vertx;
+    private final Replicas replicas;
+
+    @Inject
+    Freshness(Vertx vertx, Replicas replicas) {
+        this.vertx = vertx;
+        this.replicas = replicas;
+    }
+
+    /** Completes when the leader may admit a write. The log orders it, so it need not wait for the apply thread. */
+    Future<Void> forWrite(Replica replica, int number) {
+        // A follower may already show the creation of the keyspace.
+        return confirmed(replica, replica.kv().keyspaces().get(number).isPresent() ? Scope.NONE : number);
+    }
+
+    /** Completes when the replica may serve a read. */
+    Future<Void> forRead(Replica replica, int number, Message request) {
+        if (!hasKeyspaces() || !RequestMapper.isSerializable(request)) {
+            return confirmed(replica, number);
+        }
+        BooleanSupplier canServe = () -> !replica.stopped()
+                && replica.kv()
+                        .keyspaces()
+                        .get(number)
+                        .filter(keyspace -> keyspace.revision() >= RequestMapper.revisionNeeded(request))
+                        .isPresent();
+        return SerializableRead.ready(replica.leads(), canServe, () -> confirmed(replica, number));
+    }
+
+    /** Completes when the replica has every write that was acknowledged before the call. */
+    public Future<Void> confirmed(Replica replica) {
+        return confirmed(replica, Scope.ALL);
+    }
+
+    /** Like {@link #confirmed(Replica)}, for one {@link Scope}, such as the number of a keyspace. */
+    public Future<Void> confirmed(Replica replica, int scope) {
+        if (!hasKeyspaces()) {
+            return Future.failedFuture(EtcdError.NOT_FINALIZED.exception());
+        }
+        if (replica.group().leaseValid(scope)) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> confirmed = Promise.promise();
+        Context context = vertx.getOrCreateContext();
+        replica.group()
+                .readBarrier(
+                        scope,
+                        () -> context.runOnContext(now -> confirmed.tryComplete()),
+                        failure -> context.runOnContext(now -> confirmed.tryFail(EtcdError.NO_LEADER.exception())));
+        return confirmed.future();
+    }
+
+    private boolean hasKeyspaces() {
+        return replicas.format() >= KeyspaceSubmission.FORMAT;
+    }
+}

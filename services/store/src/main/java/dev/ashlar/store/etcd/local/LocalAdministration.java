@@ -1,0 +1,113 @@
+package dev.ashlar.store.etcd.local;
+
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Future;
+
+import dev.ashlar.etcd.load.Load;
+import dev.ashlar.etcd.proto.CopyStep;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.etcd.proto.KeyspaceReport;
+import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.etcd.proto.StatusResponse;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.store.keyspace.VisibleKeyspaces;
+import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.replica.Replica;
+
+/** Executes requests of stores and of the cluster's administrators on the leader. They need no etcd login. On event loops. */
+@Singleton
+public class LocalAdministration {
+    /** The age limit of the key table, which no setting changes. */
+    private static final String KEY_TABLE_RETENTION = "1h";
+
+    private final ThisStore store;
+    private final Freshness freshness;
+    private final LocalReads reads;
+    private final LocalWrites writes;
+    private final DeclaredRetention retention;
+
+    @Inject
+    LocalAdministration(
+            ThisStore store, Freshness freshness, LocalReads reads, LocalWrites writes, DeclaredRetention retention) {
+        this.store = store;
+        this.freshness = freshness;
+        this.reads = reads;
+        this.writes = writes;
+        this.retention = retention;
+    }
+
+    /** Applies a command of a store, or of an administrator of the cluster, so that no login is needed. */
+    public Future<byte[]> apply(Replica replica, KeyspaceCommand command) {
+        if (!command.hasCreation() && !command.hasDeletion() && !command.hasRestoration() && !command.hasJoining()) {
+            return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
+        }
+        if (command.getRestoration().hasCopy() && !replica.kv().keyTable().exists()) {
+            // The rules of data format 3 would take the step for the first part of a backup.
+            return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
+        }
+        return freshness
+                .confirmed(replica)
+                .compose(leads -> writes.submit(replica, command.toBuilder()))
+                .map(applied -> applied.answer().toByteArray());
+    }
+
+    /** An encoded {@code CopyStatus} with the next keys of a copy in progress, for an administrator of the cluster. */
+    public Future<byte[]> copied(Replica replica, int number, CopyStep read, Asker asker) {
+        return freshness
+                .confirmed(replica)
+                .compose(leads -> reads.scan(replica, number, asker, keyspace -> keyspace.copied(read.getAfter())));
+    }
+
+    /** An encoded {@link KeyspaceReport} of all keyspaces. */
+    public Future<byte[]> report(Replica replica) {
+        return freshness.confirmed(replica).map(leads -> {
+            VisibleKeyspaces keyspaces = replica.kv().keyspaces();
+            KeyspaceReport.Builder report =
+                    KeyspaceReport.newBuilder().setRaftTerm(store.header(0).getRaftTerm());
+            for (KeyspaceEntry entry : keyspaces.byName().values()) {
+                keyspaces
+                        .get(entry.getNumber())
+                        .ifPresent(seen -> report.addKeyspaces(KeyspaceState.newBuilder()
+                                .setName(entry.getName())
+                                .setNumber(entry.getNumber())
+                                .setQuotaBytes(entry.getQuotaBytes())
+                                .setRequestsPerS(Load.requestsPerS(entry))
+                                .setState(state(seen))
+                                .setRetention(
+                                        seen.isJoined()
+                                                ? KEY_TABLE_RETENTION
+                                                : retention.of(entry.getName()).text())
+                                .setApplyNanos(keyspaces.applyTimes().recentNanos(entry.getNumber()))
+                                .setRevision(seen.revision())
+                                .setBytes(seen.bytes())));
+            }
+            return report.build().toByteArray();
+        });
+    }
+
+    private static String state(Seen keyspace) {
+        if (!keyspace.isBeingRestored()) {
+            return "ready";
+        }
+        return keyspace.isBeingCopied() ? "migrating" : "restoring";
+    }
+
+    /**
+     * An encoded {@link StatusResponse} with the revision and the last entry of the log that this store has applied: all
+     * changes that were acknowledged before are in them. It tells no keys, so nobody needs a login.
+     */
+    public Future<byte[]> position(Replica replica, int number) {
+        return freshness.confirmed(replica, number).map(leads -> StatusResponse.newBuilder()
+                .setRaftAppliedIndex(replica.kv().keyspaces().index())
+                .setHeader(store.header(replica.kv()
+                        .keyspaces()
+                        .get(number)
+                        .orElseThrow(EtcdError.NO_KEYSPACE::exception)
+                        .revision()))
+                .build()
+                .toByteArray());
+    }
+}

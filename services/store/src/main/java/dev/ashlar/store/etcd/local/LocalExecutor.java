@@ -1,0 +1,108 @@
+package dev.ashlar.store.etcd.local;
+
+import java.util.Optional;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import com.google.protobuf.Message;
+import io.vertx.core.Future;
+
+import dev.ashlar.etcd.access.Grants;
+import dev.ashlar.etcd.access.LeaseRights;
+import dev.ashlar.etcd.access.UserGrants;
+import dev.ashlar.etcd.call.RequestMapper;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
+
+/**
+ * Executes requests of etcd's API on the local replica: all of them on the leader, and ranges on a follower. On event loops.
+ *
+ * <ol>
+ *   <li>Before anything else a leader makes sure that it still leads, and shows what a read needs: at once with a lease,
+ *       otherwise after a majority has confirmed it. A follower asks the leader how far it must be. So reads are
+ *       linearizable, and users have the rights of now. A serializable read may see older keys and rights.
+ *   <li>In a cluster without tokens the leader checks the login of the caller, for the requests of all stores.
+ *   <li>The memory of a response is reserved before it is read, or before its command enters the log: {@link ResponseMemory}.
+ * </ol>
+ */
+@Singleton
+public class LocalExecutor {
+    private final Replicas replicas;
+    private final Permissions permissions;
+    private final Freshness freshness;
+    private final LocalReads reads;
+    private final LocalWrites writes;
+    private final KeysJoin join;
+
+    @Inject
+    LocalExecutor(
+            Replicas replicas,
+            Permissions permissions,
+            Freshness freshness,
+            LocalReads reads,
+            LocalWrites writes,
+            KeysJoin join) {
+        this.replicas = replicas;
+        this.permissions = permissions;
+        this.freshness = freshness;
+        this.reads = reads;
+        this.writes = writes;
+        this.join = join;
+    }
+
+    /** The local replica if this store leads the keyspaces. */
+    public Optional<Replica> leading() {
+        return Optional.ofNullable(replicas.of(Replicas.KEYSPACES)).filter(Replica::leads);
+    }
+
+    /** The local replica if it can answer a request although another store leads. */
+    public Optional<Replica> reading(Message request) {
+        return request instanceof RangeRequest || RequestMapper.isSerializable(request)
+                ? Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
+                        .filter(replica -> replica.mayAnswerReads() && !join.isPending(replica))
+                : Optional.empty();
+    }
+
+    /**
+     * The encoded answer. Fails with {@link EtcdError#NO_LEADER} when nothing was done because another store leads.
+     *
+     * @param number keyspace that the request is for
+     */
+    public Future<byte[]> answer(Replica replica, int number, Message request, Asker asker) {
+        reads.markActive(number);
+        Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
+        return (command.isPresent() ? freshness.forWrite(replica, number) : freshness.forRead(replica, number, request))
+                .compose(fresh -> permitted(replica, number, request, asker.login()))
+                .compose(permitted -> command.isPresent()
+                        ? writes.change(replica, command.get().setKeyspace(number), asker)
+                        : reads.read(replica, number, request, asker));
+    }
+
+    /** The encoded answer to a range request with its first keys. */
+    public Future<byte[]> part(Replica replica, int number, RangeRequest request, Asker asker) {
+        reads.markActive(number);
+        return freshness
+                .forRead(replica, number, request)
+                .compose(fresh -> permitted(replica, number, request, asker.login()))
+                .compose(permitted -> reads.scan(replica, number, asker, keyspace -> keyspace.part(request)));
+    }
+
+    private Future<Void> permitted(Replica replica, int number, Message request, String login) {
+        Seen keyspace = replica.kv().keyspaces().get(number).orElseThrow(EtcdError.NO_KEYSPACE::exception);
+        if (number == Keyspaces.DEFAULT && join.isPending(replica)) {
+            join.request();
+            throw EtcdError.JOINING.exception();
+        }
+        if (permissions.areNeeded()) {
+            return Future.succeededFuture(); // The store that was asked has checked the token.
+        }
+        Grants grants = UserGrants.permit(
+                keyspace.auth(), request, permissions.renewed(keyspace.auth(), login), System.currentTimeMillis());
+        return LeaseRights.check(grants, request, keys -> reads.lease(replica, number, keys));
+    }
+}

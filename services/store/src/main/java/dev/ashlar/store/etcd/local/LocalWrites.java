@@ -1,0 +1,106 @@
+package dev.ashlar.store.etcd.local;
+
+import java.io.IOException;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.etcd.proto.Cleaning;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.LeaseRevokeResponse;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.MvccKeyspace;
+import dev.ashlar.raft.Command;
+import dev.ashlar.store.config.StoreMemory;
+import dev.ashlar.store.forward.Failure;
+import dev.ashlar.store.keyspace.KeyspaceSubmission;
+import dev.ashlar.store.replica.Replica;
+
+/** Submits commands of keyspaces to the log of the local replica, which leads. On event loops. */
+@Singleton
+public class LocalWrites {
+    private final Vertx vertx;
+    private final ThisStore store;
+    private final LocalReads reads;
+    private final Budget budget;
+    private final LeaseLimit leases = new LeaseLimit(Limits.LEASES_MAX, System::nanoTime);
+
+    @Inject
+    LocalWrites(Vertx vertx, StoreMemory memory, ThisStore store, LocalReads reads) {
+        this.vertx = vertx;
+        this.store = store;
+        this.reads = reads;
+        this.budget = memory.budget();
+    }
+
+    /** Admits a client's command, and submits it once the budget has room for its response. */
+    Future<byte[]> change(Replica replica, KeyspaceCommand.Builder command, Asker asker) {
+        int number = command.getKeyspace();
+        if (command.hasLeaseGrant()) {
+            leases.admit(number, () -> reads.measure(replica, number, all -> all.leaseCount(Limits.LEASES_MAX)));
+        }
+        try {
+            return ResponseMemory.ofCommand(
+                    budget.account(number),
+                    replica.kv().responseBytes(command.build()),
+                    !asker.isBatched(),
+                    () -> submit(replica, command)
+                            .compose(applied -> finished(replica, number, applied))
+                            .map(applied -> store.encode(applied, asker)));
+        } catch (IOException unreadable) {
+            return Future.failedFuture(LocalReads.failure(unreadable));
+        }
+    }
+
+    /**
+     * Continues the revocation of a large lease until all its keys are gone. The lease has ended by then, so every failure is an
+     * unknown outcome; the next leader deletes the rest.
+     */
+    private Future<Applied> finished(Replica replica, int number, Applied applied) {
+        if (!MvccKeyspace.isUnfinished(applied)) {
+            return Future.succeededFuture(applied);
+        }
+        return submit(
+                        replica,
+                        KeyspaceCommand.newBuilder().setKeyspace(number).setCleaning(Cleaning.getDefaultInstance()))
+                .recover(failed -> Future.failedFuture(EtcdError.TIMEOUT.exception()))
+                .compose(step -> finished(replica, number, step))
+                .map(last -> new Applied(LeaseRevokeResponse.getDefaultInstance(), last.revision()));
+    }
+
+    /** Submits a command without admission. */
+    public Future<Applied> submit(Replica replica, KeyspaceCommand.Builder command) {
+        Promise<Applied> answer = Promise.promise();
+        Context context = vertx.getOrCreateContext();
+        long deadline = vertx.setTimer(Limits.WRITE_TIMEOUT_MS, late -> answer.tryFail(EtcdError.TIMEOUT.exception()));
+        replica.group()
+                .submit(new KeyspaceSubmission(
+                        command.setStampMs(replica.nowMs()).build(), new KeyspaceSubmission.Callback() {
+                            @Override
+                            public void applied(Applied applied) {
+                                context.runOnContext(now -> answer.tryComplete(applied));
+                            }
+
+                            @Override
+                            public void refused(EtcdException error) {
+                                context.runOnContext(now -> answer.tryFail(error));
+                            }
+
+                            @Override
+                            public void failed(Command.Failure failure) {
+                                context.runOnContext(now -> answer.tryFail(Failure.of(replica.shard(), failure)
+                                        .etcdError()
+                                        .exception()));
+                            }
+                        }));
+        return answer.future().onComplete(done -> vertx.cancelTimer(deadline));
+    }
+}

@@ -1,9 +1,0 @@
-package dev.ashlar.store.kv;
-
-/**
- * Holder of a lock.
- *
- * @param token fencing token of the holder
- * @param leftMs remaining time in milliseconds, unless the lock is prolonged; 0 when the lock is about to be freed
- */
-public record LockHolder(String owner, long token, long leftMs) {}

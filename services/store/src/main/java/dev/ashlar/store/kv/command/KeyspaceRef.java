@@ -1,0 +1,104 @@
+package dev.ashlar.store.kv.command;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.Keyspaces;
+
+/**
+ * The keys that a command or a read of the HTTP API is for: the key table of the shard, or one of the keyspaces of shard 0.
+ *
+ * @param number number of the keyspace, which is never used again; negative for the key table
+ * @param hasToken whether the cluster has checked a token of the request. As on etcd's port, etcd's users have no effect then
+ */
+public record KeyspaceRef(int number, boolean hasToken) {
+    public static final KeyspaceRef KEY_TABLE = new KeyspaceRef(-1, false);
+
+    public boolean isKeyTable() {
+        return number < 0;
+    }
+
+    /**
+     * The keyspace whose share of a store a command uses, and the {@link dev.ashlar.raft.Scope} of a read. The key table
+     * counts as {@code default}.
+     */
+    public int tenant() {
+        return isKeyTable() ? Keyspaces.DEFAULT : number;
+    }
+
+    /** Throws {@code invalid_argument} for a command that needs the key table. */
+    public void check(KvCommand command, Optional<FencingToken> fence) {
+        if (isKeyTable()) {
+            return;
+        }
+        if (fence.isPresent()) {
+            throw noLocks();
+        }
+        boolean hasTtl =
+                switch (command) {
+                    case KvCommand.Put put -> put.ttlMs() != 0;
+                    case KvCommand.Txn txn ->
+                        Stream.of(txn.then(), txn.otherwise())
+                                .flatMap(List::stream)
+                                .anyMatch(step -> step instanceof TxnOp.Put(KvCommand.Put put) && put.ttlMs() != 0);
+                    case KvCommand.Delete _, KvCommand.DeleteRange _, KvCommand.DeleteKeys _ -> false;
+                    default -> throw noLocks();
+                };
+        if (hasTtl) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "a key in this keyspace cannot have a ttl. Nothing was changed; use a lease of etcd's API");
+        }
+    }
+
+    /** The refusal of locks and fences. */
+    public static ApiException noLocks() {
+        return new ApiException(
+                ErrorCode.INVALID_ARGUMENT,
+                "locks and fencing tokens of the HTTP API belong to no keyspace. Nothing was changed; leave the keyspace"
+                        + " out, or use a lock of etcd's API");
+    }
+
+    /** Throws {@code forbidden} when only etcd's users may use the keyspace. */
+    public void checkLogins(AuthRow auth) {
+        if (auth.getEnabled() && !hasToken) {
+            throw loginRequired();
+        }
+    }
+
+    public static ApiException loginRequired() {
+        return new ApiException(
+                ErrorCode.FORBIDDEN,
+                "this keyspace requires a login of one of etcd's users, which the HTTP API does not take. Nothing was"
+                        + " changed; use etcd's API, or give the cluster tokens");
+    }
+
+    /** Throws while a keyspace has only a part of its keys. */
+    public static void checkThatOpen(Keyspace keyspace) {
+        try {
+            keyspace.checkThatOpen();
+        } catch (EtcdException closed) {
+            throw refusal(closed.error());
+        }
+    }
+
+    /** Why a keyspace is closed, as an error of the HTTP API. */
+    public static ApiException refusal(EtcdError closed) {
+        boolean endsSoon = closed == EtcdError.REVOKING || closed == EtcdError.JOINING;
+        return new ApiException(
+                endsSoon ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.RESTORING,
+                closed.text().replaceFirst("^ashlar: ", ""));
+    }
+
+    /** The refusal for a keyspace that was deleted. It is no 404, which clients take for a missing key. */
+    public static ApiException deleted() {
+        return new ApiException(ErrorCode.CONFLICT, "the keyspace was deleted. Nothing was changed");
+    }
+}

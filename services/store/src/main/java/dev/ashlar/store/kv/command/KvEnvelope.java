@@ -1,0 +1,87 @@
+package dev.ashlar.store.kv.command;
+
+import java.util.Objects;
+import java.util.Optional;
+
+import dev.ashlar.common.disk.DataDirectory;
+import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.kv.row.Keys;
+
+/**
+ * Command with everything else that the log must know about it.
+ *
+ * @param command the mutation
+ * @param format data format, from {@link #FORMAT_FIRST} to {@link #FORMAT_MAX}, by whose rules every replica applies
+ *     the command (S3): the format at which the cluster was finalized when the command was submitted
+ * @param stampMs time of the submitter in milliseconds since 1970; the shard's own time never goes back
+ * @param idempotencyKey empty when the client gave none
+ * @param requestHash hash of the command when there is an idempotency key, otherwise 0. It reveals a client that uses
+ *     the same key for another request
+ * @param fence fencing token of the lock that the writer claims to hold; checked when the command is applied
+ * @param keyspace keys that the command is for
+ */
+public record KvEnvelope(
+        KvCommand command,
+        int format,
+        long stampMs,
+        String idempotencyKey,
+        long requestHash,
+        Optional<FencingToken> fence,
+        KeyspaceRef keyspace) {
+    /** Format that every version reads. */
+    static final int FORMAT_FIRST = 1;
+
+    /** Newest format whose rules this version knows. */
+    public static final int FORMAT_MAX = DataDirectory.FORMAT;
+
+    public KvEnvelope {
+        Objects.requireNonNull(command);
+        if (stampMs < 0) {
+            throw new IllegalArgumentException("a stamp is not negative: " + stampMs);
+        }
+        keyspace.check(command, fence);
+    }
+
+    /** An envelope for the key table. */
+    KvEnvelope(
+            KvCommand command,
+            int format,
+            long stampMs,
+            String idempotencyKey,
+            long requestHash,
+            Optional<FencingToken> fence) {
+        this(command, format, stampMs, idempotencyKey, requestHash, fence, KeyspaceRef.KEY_TABLE);
+    }
+
+    /** The same command for a keyspace. Only data format 4 has such commands, so older versions cannot read it. */
+    public KvEnvelope in(KeyspaceRef other) {
+        return other.isKeyTable()
+                ? this
+                : new KvEnvelope(
+                        command,
+                        Math.max(format, KeyTableStatus.FORMAT),
+                        stampMs,
+                        idempotencyKey,
+                        requestHash,
+                        fence,
+                        other);
+    }
+
+    public static KvEnvelope of(KvCommand command, long stampMs, Optional<String> idempotencyKey) {
+        return of(command, FORMAT_FIRST, stampMs, idempotencyKey, Optional.empty());
+    }
+
+    public static KvEnvelope of(
+            KvCommand command,
+            int format,
+            long stampMs,
+            Optional<String> idempotencyKey,
+            Optional<FencingToken> fence) {
+        if (idempotencyKey.isEmpty()) {
+            return new KvEnvelope(command, format, stampMs, "", 0, fence);
+        }
+        String key = idempotencyKey.get();
+        Keys.checkIdempotencyKey(key);
+        return new KvEnvelope(command, format, stampMs, key, KvCommandCodec.hash(command), fence);
+    }
+}

@@ -1,0 +1,136 @@
+package dev.ashlar.store.kv.command;
+
+import java.util.Objects;
+import java.util.Optional;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.raft.Command;
+import dev.ashlar.store.kv.row.Keys;
+
+/**
+ * Command on its way through the log of its shard. The replica that submitted the command applies the decoded form from
+ * here; the others decode {@link #bytes()}.
+ */
+public final class KvSubmission implements Command {
+    private final KvEnvelope envelope;
+    private final byte[] bytes;
+    private final KvCallback callback;
+    private long appliedNanos;
+
+    public KvSubmission(KvEnvelope envelope, KvCallback callback) {
+        this.envelope = envelope;
+        this.bytes = KvCommandCodec.encode(envelope);
+        this.callback = Objects.requireNonNull(callback);
+    }
+
+    /**
+     * Creates a submission.
+     *
+     * @param nowMs time of the submitter in milliseconds since 1970
+     * @param idempotencyKey see api.md; at most {@code Limits.IDEMPOTENCY_KEY_BYTES_MAX} bytes
+     * @throws dev.ashlar.common.error.ApiException when the idempotency key is not valid
+     */
+    public static KvSubmission of(KvCommand command, long nowMs, Optional<String> idempotencyKey, KvCallback callback) {
+        return new KvSubmission(KvEnvelope.of(command, nowMs, idempotencyKey), callback);
+    }
+
+    /**
+     * Creates a submission that takes effect only while its writer holds a lock, if {@code fence} is present.
+     *
+     * @param format data format at which the cluster is finalized
+     */
+    public static KvSubmission of(
+            KvCommand command,
+            int format,
+            long nowMs,
+            Optional<String> idempotencyKey,
+            Optional<FencingToken> fence,
+            KeyspaceRef keyspace,
+            KvCallback callback) {
+        int known = Math.min(format, KvEnvelope.FORMAT_MAX);
+        return new KvSubmission(
+                KvEnvelope.of(command, known, nowMs, idempotencyKey, fence).in(keyspace), callback);
+    }
+
+    /**
+     * Creates a submission of a range deletion whose keys the leader has looked for. The shard treats it as the request
+     * of the client: a retry gets this answer, also from a leader that submits the request unchanged.
+     *
+     * @param format data format at which the cluster is finalized
+     */
+    public static KvSubmission ofRange(
+            KvCommand.DeleteRange range,
+            RangeKeys found,
+            int format,
+            long nowMs,
+            String idempotencyKey,
+            KeyspaceRef keyspace,
+            KvCallback callback) {
+        Keys.checkIdempotencyKey(idempotencyKey);
+        KvEnvelope envelope = new KvEnvelope(
+                NarrowRange.of(range, found),
+                Math.min(format, KvEnvelope.FORMAT_MAX),
+                nowMs,
+                idempotencyKey,
+                KvCommandCodec.hash(range),
+                Optional.empty());
+        return new KvSubmission(envelope.in(keyspace), callback);
+    }
+
+    /** Returns the submitted command. */
+    public KvCommand command() {
+        return envelope.command();
+    }
+
+    public KvEnvelope envelope() {
+        return envelope;
+    }
+
+    public void applied(KvResult result) {
+        callback.applied(result);
+    }
+
+    @Override
+    public byte[] bytes() {
+        return bytes;
+    }
+
+    @Override
+    public int tenant() {
+        return envelope.keyspace().tenant();
+    }
+
+    /** Locks are the leases of this API. A release has the same priority, so that the two keep their order. */
+    @Override
+    public Priority priority() {
+        return command() instanceof KvCommand.Lock || command() instanceof KvCommand.Unlock
+                ? Priority.KEEP_ALIVE
+                : Priority.NORMAL;
+    }
+
+    public void took(long nanos) {
+        appliedNanos = nanos;
+    }
+
+    @Override
+    public long appliedNanos() {
+        return appliedNanos;
+    }
+
+    @Override
+    public int rows() {
+        return switch (envelope.command()) {
+            case KvCommand.Txn txn ->
+                txn.compares().size()
+                        + Math.max(txn.then().size(), txn.otherwise().size());
+            case KvCommand.DeleteRange range -> Limits.RANGE_DELETE_KEYS_MAX;
+            case KvCommand.DeleteKeys deletion -> deletion.keys().size();
+            default -> 1;
+        };
+    }
+
+    @Override
+    public void failed(Failure failure) {
+        callback.failed(failure);
+    }
+}

@@ -1,0 +1,26 @@
+package dev.ashlar.store.kv.row;
+
+/**
+ * Key with its value, as a reader sees it.
+ *
+ * @param value empty when only keys were requested
+ * @param revision revision of the shard that last wrote the key; the key's ETag
+ * @param createRevision revision of the shard that created the key
+ * @param expiresAtMs shard time in milliseconds since 1970; 0 for never. An expired key stays until its expiry is
+ *     applied
+ * @param isLeased whether {@code expiresAtMs} is the end of a lease of etcd's API, and not of a ttl
+ */
+@SuppressWarnings("ArrayRecordComponent") // As in KvCommand.Put: the bytes go to the socket without a copy.
+public record Item(
+        String key,
+        byte[] value,
+        String contentType,
+        long revision,
+        long createRevision,
+        long expiresAtMs,
+        boolean isLeased) {
+    /** An item without a lease. */
+    public Item(String key, byte[] value, String contentType, long revision, long createRevision, long expiresAtMs) {
+        this(key, value, contentType, revision, createRevision, expiresAtMs, false);
+    }
+}

@@ -1,0 +1,63 @@
+package dev.ashlar.store.kv.row;
+
+import java.util.Optional;
+
+import dev.ashlar.common.cluster.ShardFormat;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.proto.KeyTableRow;
+
+/**
+ * What readers can see of a shard's key table without a read.
+ *
+ * @param row empty while the shard has an older data format
+ * @param nextCleaningMs the shard's time from which a cleaning has something to do; {@link Long#MAX_VALUE} for never
+ */
+public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
+    /** The data format that has key tables. */
+    public static final int FORMAT = 4;
+
+    public static final KeyTableStatus NONE = new KeyTableStatus(Optional.empty(), Long.MAX_VALUE);
+
+    public boolean exists() {
+        return row.isPresent();
+    }
+
+    /**
+     * The status for operators.
+     *
+     * @param finalized data format of the cluster
+     * @param obstacle why the migration has not begun; empty when nothing is known
+     */
+    public ShardFormat format(int finalized, String obstacle) {
+        if (isComplete()) {
+            return new ShardFormat(FORMAT, "");
+        }
+        if (row.isPresent()) {
+            return new ShardFormat(
+                    FORMAT - 1, row.get().getKeysMoved() + " of " + row.get().getKeysTotal() + " keys moved");
+        }
+        String withoutObstacle = finalized < FORMAT ? "" : "about to begin";
+        return new ShardFormat(
+                Math.min(finalized, FORMAT - 1), obstacle.isEmpty() ? withoutObstacle : "waits: " + obstacle);
+    }
+
+    /** Whether a restore has closed the keys to clients. */
+    public boolean isClosed() {
+        return row.isPresent() && row.get().getClosed();
+    }
+
+    /** The error for a client while the keys are closed. */
+    public static ApiException closedError() {
+        return new ApiException(
+                ErrorCode.RESTORING,
+                "a backup is being restored or an etcd migrated, and the keys are unavailable until that ends. Nothing was"
+                        + " changed; retry later. If it was interrupted, finish it with `ashlar restore --resume` or"
+                        + " `ashlar migrate`");
+    }
+
+    /** Whether all keys are in the table. */
+    public boolean isComplete() {
+        return row.isPresent() && !row.get().getMigrating();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.ashlar.store.kv.row;
+
+import java.io.IOException;
+
+import dev.ashlar.common.Limits;
+
+/**
+ * A key as it is stored. Its value may be in another row, and is read on demand.
+ *
+ * @param name any bytes: etcd's API writes keys that {@code /v1/kv} cannot name
+ * @param lease lease of etcd's API; 0 for none
+ * @param valueBytes length of the value; {@link #UNKNOWN} when only reading it can tell
+ * @param storedBytes what the key counts for the size of a page or of a range deletion, apart from its name
+ */
+@SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.
+public record StoredKey(
+        byte[] name, ItemMeta meta, String contentType, long lease, int valueBytes, int storedBytes, Value value) {
+    public static final int UNKNOWN = -1;
+
+    private static final byte[] NOTHING = {};
+
+    /** Reader of a value. Not during a scan. */
+    @FunctionalInterface
+    public interface Value {
+        byte[] read() throws IOException;
+    }
+
+    /** Whether {@code /v1/kv} could have written the value. Lists have no larger ones. */
+    public boolean fitsList() {
+        return (valueBytes == UNKNOWN ? storedBytes : valueBytes) <= Limits.VALUE_BYTES_MAX;
+    }
+
+    /** The same key with an empty value, which holds no memory. */
+    public StoredKey withoutValue() {
+        return new StoredKey(name, meta, contentType, lease, valueBytes, storedBytes, () -> NOTHING);
+    }
+
+    /** Reads the value, and returns the item. */
+    public Item item(String key, long expiresAtMs) throws IOException {
+        return new Item(
+                key,
+                value.read(),
+                contentType,
+                meta.revision(),
+                meta.createRevision(),
+                expiresAtMs,
+                lease != 0 && expiresAtMs != 0);
+    }
+}

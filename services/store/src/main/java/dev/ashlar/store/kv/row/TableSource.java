@@ -1,0 +1,139 @@
+package dev.ashlar.store.kv.row;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+
+import dev.ashlar.etcd.proto.KeyChange;
+import dev.ashlar.etcd.proto.KeyTableRow;
+import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.LeaseRow;
+import dev.ashlar.mvcc.Keyspace;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.Table;
+import dev.ashlar.mvcc.Versions;
+
+/** The keys of the HTTP API in the key table or in another keyspace: its newest versions. */
+public final class TableSource implements KeySource {
+    /** The end of a key whose lease is being revoked. */
+    public static final long ENDED_MS = 1;
+
+    /** A version was deleted after it was found. That happens only to readers without a view. */
+    public static final class MissingValueException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        MissingValueException(long revision) {
+            super("the value of revision " + revision + " is missing");
+        }
+    }
+
+    private final Table table;
+
+    /** The ETag of a key that {@code /v1/kv} has not numbered; 0 outside the key table, where ETags are revisions of the keyspace. */
+    private final long firstSequence;
+
+    private final RowKeys rows;
+
+    public TableSource(Table table, KeyTableRow keyTable) {
+        this(table, keyTable.getKeyspace(), keyTable.getFirstSequence());
+    }
+
+    private TableSource(Table table, int number, long firstSequence) {
+        this.table = table;
+        this.firstSequence = firstSequence;
+        this.rows = new RowKeys(number);
+    }
+
+    /** The keys of a keyspace that is not the key table. The caller has checked that it is not being restored. */
+    public static TableSource ofKeyspace(Table table, int number) {
+        return new TableSource(table, number, 0);
+    }
+
+    @Override
+    public Optional<StoredKey> get(byte[] name) throws IOException {
+        Optional<byte[]> row = table.get(rows.newest(UnsafeByteOperations.unsafeWrap(name)));
+        if (row.isEmpty()) {
+            return Optional.empty();
+        }
+        KeyVersion version = Versions.version(row.get());
+        return version.getCreateSequence() == 0 && isRestoring()
+                ? Optional.empty()
+                : Optional.of(stored(name, version));
+    }
+
+    @Override
+    public void scan(NameRange range, boolean reverse, Visitor visitor) throws IOException {
+        if (range.isEmpty()) {
+            return;
+        }
+        boolean isRestoring = isRestoring();
+        Table.Visitor keys = (row, value) -> {
+            KeyVersion version = Versions.version(value);
+            return (isRestoring && version.getCreateSequence() == 0)
+                    || visitor.visit(stored(RowKeys.nameOfNewest(row), version));
+        };
+        byte[] low = rows.newest(UnsafeByteOperations.unsafeWrap(range.low()));
+        byte[] high =
+                range.isOpen() ? rows.end(RowKeys.NEWEST) : rows.newest(UnsafeByteOperations.unsafeWrap(range.high()));
+        if (reverse) {
+            table.scanBackward(low, high, keys);
+        } else {
+            table.scan(low, high, keys);
+        }
+    }
+
+    /** While a backup is being restored, {@code /v1/kv} sees only the keys that it has written. */
+    private boolean isRestoring() throws IOException {
+        return firstSequence != 0 && Keyspace.counters(table, rows.keyspace()).getRestoring();
+    }
+
+    @Override
+    public long endMs(StoredKey key) throws IOException {
+        if (key.lease() == 0) {
+            return key.meta().expiresAtMs();
+        }
+        Optional<byte[]> lease = table.get(rows.lease(key.lease()));
+        if (lease.isEmpty()) {
+            return isRestoring() ? 0 : ENDED_MS; // The leases of a backup follow its keys.
+        }
+        return LeaseRow.parseFrom(lease.get()).getExpiresAtMs();
+    }
+
+    private StoredKey stored(byte[] name, KeyVersion version) {
+
+        return new StoredKey(
+                name,
+                meta(version),
+                contentType(version),
+                version.getLease(),
+                version.getCreateSequence() == 0 && version.getValueBytes() == 0
+                        ? StoredKey.UNKNOWN
+                        : version.getValueBytes(),
+                version.getBytes(),
+                () -> value(version).toByteArray());
+    }
+
+    public ItemMeta meta(KeyVersion version) {
+        if (firstSequence == 0) {
+            return new ItemMeta(version.getModRevision(), version.getCreateRevision(), 0);
+        }
+        long revision = version.getSequence() == 0 ? firstSequence : version.getSequence();
+        long created = version.getCreateSequence() == 0 ? revision : version.getCreateSequence();
+        return new ItemMeta(revision, created, version.getExpiresAtMs());
+    }
+
+    public static String contentType(KeyVersion version) {
+        return version.getContentType().isEmpty() ? ContentTypes.DEFAULT : version.getContentType();
+    }
+
+    private ByteString value(KeyVersion version) throws IOException {
+        if (version.hasValue()) {
+            return version.getValue();
+        }
+        byte[] change = table.get(rows.change(version.getModRevision(), version.getChange()))
+                .orElseThrow(() -> new MissingValueException(version.getModRevision()));
+        return KeyChange.parseFrom(change).getKv().getValue();
+    }
+}

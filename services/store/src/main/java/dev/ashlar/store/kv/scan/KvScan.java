@@ -1,0 +1,71 @@
+package dev.ashlar.store.kv.scan;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.KeySource;
+import dev.ashlar.store.kv.row.Keys;
+import dev.ashlar.store.kv.row.NameRange;
+import dev.ashlar.store.kv.row.StoredKey;
+
+/** Scan of the items of one page. It passes over keys that {@code /v1/kv} could not have written. */
+public final class KvScan {
+    /** Check that throws when the state is about to be closed or replaced, which waits for scans to end. */
+    public interface Closing {
+        void check() throws IOException;
+    }
+
+    private record Found(String name, StoredKey key) {}
+
+    private final ScanRequest request;
+    private final int bytesMax;
+    private final Closing closing;
+    private final List<Found> found = new ArrayList<>();
+    private long pageBytes;
+    private boolean more;
+    private boolean omits;
+
+    /** @param bytesMax limit for the keys and values of the page; the first item is included whatever its size */
+    public KvScan(ScanRequest request, int bytesMax, Closing closing) {
+        this.request = request;
+        this.bytesMax = bytesMax;
+        this.closing = closing;
+    }
+
+    /** Returns the page. A key under a lease expires when its lease does. */
+    public ScanPage run(KeySource keys) throws IOException {
+        keys.scan(range(), request.reverse(), this::take);
+        List<Item> items = new ArrayList<>(found.size());
+        for (Found one : found) {
+            items.add(one.key().item(one.name(), keys.endMs(one.key())));
+        }
+        return new ScanPage(items, more, omits);
+    }
+
+    /** All bounds as one range: the prefix, {@code from}, {@code to} and the last key of the previous page. */
+    private NameRange range() {
+        NameRange range = NameRange.ofPrefix(request.prefix()).from(Keys.bytes(request.from()));
+        if (!request.to().isEmpty()) {
+            range = range.before(Keys.bytes(request.to()));
+        }
+        if (request.afterKey().isPresent()) {
+            byte[] last = Keys.bytes(request.afterKey().get());
+            range = request.reverse() ? range.before(last) : range.after(last);
+        }
+        return range;
+    }
+
+    private boolean take(StoredKey key) throws IOException {
+        closing.check();
+        String name = Keys.nameOf(key.name());
+        if (name.isEmpty() || !key.fitsList()) {
+            omits = true;
+            return true;
+        }
+        pageBytes += key.name().length + (request.keysOnly() ? 0L : key.storedBytes());
+        more = found.size() == request.limit() || (pageBytes > bytesMax && !found.isEmpty());
+        return !more && found.add(new Found(name, request.keysOnly() ? key.withoutValue() : key));
+    }
+}

@@ -1,0 +1,35 @@
+package dev.ashlar.store.kv.scan;
+
+import java.util.List;
+import java.util.Optional;
+
+import dev.ashlar.store.kv.row.Item;
+
+/**
+ * Page of one shard, or of several shards after a merge.
+ *
+ * @param items in the order of the scan
+ * @param more whether the page ended at its limit of items or bytes, so that further keys may follow its last one; such
+ *     a page has at least one item
+ * @param omits whether the scan has passed over keys of etcd's API that {@code /v1/kv} could not have written
+ */
+public record ScanPage(List<Item> items, boolean more, boolean omits) {
+    /** Page without items, when no shard has any. */
+    public static final ScanPage EMPTY = new ScanPage(List.of(), false);
+
+    public ScanPage {
+        if (more && items.isEmpty()) {
+            throw new IllegalArgumentException("a page without items cannot have more behind it");
+        }
+    }
+
+    /** A page that omits nothing. */
+    public ScanPage(List<Item> items, boolean more) {
+        this(items, more, false);
+    }
+
+    /** Returns the cursor for the next page of a scan in this direction; empty when this page was the last. */
+    public Optional<String> cursor(boolean reverse) {
+        return more ? Optional.of(new ScanCursor(items.getLast().key(), reverse).encode()) : Optional.empty();
+    }
+}

@@ -1,0 +1,53 @@
+package dev.ashlar.store.kv.scan;
+
+import java.util.Optional;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.kv.row.Keys;
+
+/**
+ * Request for one page of keys, in the order of their UTF-8 bytes.
+ *
+ * @param prefix only keys that begin with it; empty for all
+ * @param from lowest key (inclusive); empty for no bound
+ * @param to upper bound of the keys (exclusive); empty for no bound
+ * @param limit maximum number of keys, from 1 to {@link Limits#SCAN_LIMIT_MAX}
+ * @param reverse whether the scan goes from the highest key down
+ * @param keysOnly whether the values are left out
+ * @param afterKey last key of the previous page: only keys after it, in the direction of the scan, are returned
+ */
+public record ScanRequest(
+        String prefix,
+        String from,
+        String to,
+        int limit,
+        boolean reverse,
+        boolean keysOnly,
+        Optional<String> afterKey) {
+    public ScanRequest {
+        if (limit < 1 || limit > Limits.SCAN_LIMIT_MAX) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "limit must be between 1 and " + Limits.SCAN_LIMIT_MAX + ", not " + limit);
+        }
+        bound("prefix", prefix);
+        bound("from", from);
+        bound("to", to);
+    }
+
+    private static void bound(String name, String text) {
+        int bytes = Keys.utf8Length(text);
+        if (bytes < 0 || bytes > Limits.KEY_BYTES_MAX) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    name + " must be valid UTF-8 of at most " + Limits.KEY_BYTES_MAX + " bytes");
+        }
+    }
+
+    /** Returns the same request for the page after a key. */
+    public ScanRequest after(String key) {
+        return new ScanRequest(prefix, from, to, limit, reverse, keysOnly, Optional.of(key));
+    }
+}

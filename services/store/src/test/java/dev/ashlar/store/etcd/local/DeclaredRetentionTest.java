@@ -1,0 +1,58 @@
+package dev.ashlar.store.etcd.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import dev.ashlar.store.config.HistoryRetention;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class DeclaredRetentionTest {
+    @TempDir
+    private Path directory;
+
+    private static DeclaredRetention load(Path files) {
+        DeclaredRetention retention = new DeclaredRetention("1h", Optional.of(files));
+        retention.reload();
+        return retention;
+    }
+
+    @Test
+    void aFileOverridesTheStoreWideSetting() throws IOException {
+        Files.writeString(directory.resolve("a"), "500rev\n");
+        Files.writeString(directory.resolve("b"), "0");
+
+        DeclaredRetention retention = load(directory);
+
+        assertThat(retention.of("a").revisions()).isEqualTo(500);
+        assertThat(retention.of("b")).isEqualTo(HistoryRetention.ALL);
+        assertThat(retention.of("c").ageMs()).isEqualTo(3_600_000);
+        assertThat(retention.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "5", "0h", "-1h", "7d", "1h 5rev", "99999999999999999999h"})
+    void anInvalidFileKeepsAllHistory(String text) throws IOException {
+        Files.writeString(directory.resolve("a"), text);
+
+        DeclaredRetention retention = load(directory);
+
+        assertThat(retention.of("a")).isEqualTo(HistoryRetention.ALL);
+        assertThat(retention.problems()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void aMissingDirectoryKeepsAllHistory() {
+        DeclaredRetention retention = load(directory.resolve("missing"));
+
+        assertThat(retention.of("a")).isEqualTo(HistoryRetention.ALL);
+        assertThat(retention.problems()).containsOnlyKeys("");
+    }
+}
