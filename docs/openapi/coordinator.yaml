@@ -713,6 +713,8 @@ components:
           type: boolean
         timeline:
           $ref: "#/components/schemas/Timeline"
+        summary:
+          $ref: "#/components/schemas/ClusterSummary"
     ShardInfo:
       type: object
       required:
@@ -821,6 +823,9 @@ components:
         lag_entries:
           type: integer
           format: int64
+        capacity_bytes:
+          type: integer
+          format: int64
     CoordinatorInfo:
       type: object
       required:
@@ -845,6 +850,16 @@ components:
           type: string
         phase_reason:
           type: string
+    ClusterSummary:
+      type: object
+      properties:
+        text:
+          type: string
+        progressing:
+          type: boolean
+        fault_tolerance:
+          type: integer
+          format: int32
     PhaseChange:
       type: object
       properties:

@@ -2644,6 +2644,8 @@ components:
           type: boolean
         timeline:
           $ref: "#/components/schemas/Timeline"
+        summary:
+          $ref: "#/components/schemas/ClusterSummary"
     ShardInfo:
       required:
       - shard
@@ -2752,6 +2754,9 @@ components:
         lag_entries:
           type: integer
           format: int64
+        capacity_bytes:
+          type: integer
+          format: int64
     CoordinatorInfo:
       required:
       - name
@@ -2776,6 +2781,16 @@ components:
           type: string
         phase_reason:
           type: string
+    ClusterSummary:
+      type: object
+      properties:
+        text:
+          type: string
+        progressing:
+          type: boolean
+        fault_tolerance:
+          type: integer
+          format: int32
     Compaction:
       type: object
       required:

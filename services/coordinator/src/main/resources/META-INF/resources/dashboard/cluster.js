@@ -1,8 +1,8 @@
 // The state of the cluster, and the orders that an operator gives.
 import { json } from './api.js';
-import { button, el, size, table } from './dom.js';
+import { button, el, table } from './dom.js';
 import { drain, decommission, finalize, transfer, undrain } from './orders.js';
-import { phaseOf, rate, showView, stateOf } from './view.js';
+import { diskUse, phaseOf, rate, showView, stateOf } from './view.js';
 
 /** What a finalize would do now, in the words of the coordinators; empty when this person may not ask. */
 let format = '';
@@ -84,7 +84,7 @@ function storeRow(view, store) {
       el('strong', {}, store.name), store.zone ? el('span', { className: 'soft' }, ` ${store.zone}`) : ''),
     stateOf(store),
     store.version,
-    store.last_seen_ms_ago < 0 ? '' : size(store.data_bytes),
+    diskUse(store),
     `holds ${store.replicas}, leads ${led.length}`,
     phaseOf(store) === 'down' ? '' : requests(store.load),
     phaseOf(store) !== 'down' && store.load?.p99_ms ? `${store.load.p99_ms} ms` : '',

@@ -1,7 +1,7 @@
 // The live view: version, role and state of every process, the timeline, and the newest events of processes.
 import { el, table } from './dom.js';
 import { isCrash, timelineChart } from './timeline.js';
-import { phaseOf, rate, showView, stateOf, toneOf, words } from './view.js';
+import { diskUse, phaseOf, rate, showView, stateOf, toneOf, words } from './view.js';
 
 const EVENTS_SHOWN = 12;
 /** The classes v0, v1, … of the style sheet. */
@@ -51,8 +51,12 @@ function card(process, details) {
   return el('article', { className: `process ${toneOf(process)}` },
     el('h3', {}, process.name, process.version ? el('span', { className: `version ${versionClass(process.version)}` }, process.version) : ''),
     el('p', {}, stateOf(process), role ? el('span', { className: 'soft' }, ` · ${role}`) : ''),
-    el('p', { className: 'soft' }, process.phase_reason || load));
+    el('p', { className: 'soft' }, process.phase_reason || load),
+    process.disk_id ? disk(process) : '');
 }
+
+const disk = store => el('p', { className: 'soft disk' }, diskUse(store) && `Disk ${diskUse(store)}`,
+  store.capacity_bytes ? el('meter', { value: store.data_bytes / store.capacity_bytes, high: .8, 'aria-label': 'Disk use' }) : '');
 
 function storeRole(store) {
   if (!store.leaders) return store.replicas ? 'follower' : 'spare';

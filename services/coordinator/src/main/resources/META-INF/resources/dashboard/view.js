@@ -1,6 +1,6 @@
 // The view of the cluster, asked for every second, and the words for the state of a process.
 import { json } from './api.js';
-import { byId, el, redraw } from './dom.js';
+import { byId, el, redraw, size } from './dom.js';
 
 const LOOK_EVERY_MS = 1000;
 /** The page that shows the view: its element, how it is drawn, and whether it needs the timeline. */
@@ -24,8 +24,9 @@ async function look() {
     // A coordinator of another version may leave out what this page knows.
     seen = { problems: [], stores: [], shards: [], coordinators: [], ...view, at: new Date() };
     staleSince = null;
-    health.textContent = seen.health;
-    health.className = `pill ${seen.health}`;
+    const word = seen.summary?.progressing ? 'progressing' : seen.health;
+    health.textContent = word;
+    health.className = `pill ${word}`;
   } catch (refused) {
     staleSince = seen?.at;
     health.textContent = refused.status === 401 ? 'token?' : 'no response';
@@ -39,8 +40,10 @@ function draw() {
   const stale = staleSince ? [`The coordinator does not respond. This is the state at ${staleSince.toLocaleTimeString()}.`] : [];
   const problems = [...stale, ...seen.problems];
   page.part.classList.toggle('stale', stale.length > 0);
-  redraw(page.part, ...page.sections(seen,
-    el('ul', { className: 'problems', hidden: !problems.length }, ...problems.map(problem => el('li', {}, problem)))));
+  const tone = !staleSince && seen.summary?.progressing ? 'progressing' : seen.health;
+  redraw(page.part, el('p', { id: 'summary', className: tone, hidden: !seen.summary?.text }, seen.summary?.text ?? ''),
+    ...page.sections(seen,
+      el('ul', { className: `problems ${tone}`, hidden: !problems.length }, ...problems.map(problem => el('li', {}, problem)))));
 }
 
 /** Draws `sections(view, problems)` into `part` now and after every response, until another page is shown. */
@@ -70,5 +73,9 @@ export function stateOf(process) {
     ordered ? el('span', { className: 'state draining' }, `, ${ordered}`) : '',
     ...(process.alarms ?? []).map(alarm => el('span', { className: 'state down' }, ` ${alarm}`)));
 }
+
+/** The disk use of a store, against its capacity if the coordinator reports that. */
+export const diskUse = store => (store.last_seen_ms_ago < 0 ? ''
+  : size(store.data_bytes) + (store.capacity_bytes ? ` of ${size(store.capacity_bytes)}` : ''));
 
 export const rate = perSecond => (perSecond ?? 0).toLocaleString('en', { maximumFractionDigits: 1 });

@@ -19,6 +19,7 @@ import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.StopRequest;
+import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.group.ClusterGroup;
@@ -157,13 +158,14 @@ public final class Control {
         long nowMs = monotonicMs.getAsLong();
         leading.observations().onHeartbeat(state, id, beat, nowMs);
         beat.results().forEach(result -> recordResult(leading, state, id, result));
-        beat.notices()
-                .forEach(notice -> propose(
-                        leading,
-                        state,
-                        new ClusterCommand.RecordEvent(
-                                notice.kind(), id.toString(), notice.reason(), wallMs.getAsLong())));
         StorePhases phases = phases(leading, nowMs);
+        for (StoreEvent notice : leading.newNotices(id, beat)) {
+            // A process reports one crash at most, which the previous leader may have recorded.
+            if (!notice.kind().equals(EventKinds.STORE_CRASHED)
+                    || !phases.sinceRegistration(state.store(id).orElseThrow(), EventKinds.STORE_CRASHED)) {
+                record(leading, notice.kind(), id.toString(), notice.reason());
+            }
+        }
         Observed observed = phases.observed();
         NumberedView view =
                 leading.view(ClusterViews.shards(state, observed, nowMs), ClusterViews.stores(state, phases));

@@ -9,8 +9,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
+import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.ShardInfo;
+import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.state.StoreRecord;
@@ -23,6 +26,9 @@ import dev.ashlar.coordinator.stop.Stops;
 final class Session {
     private static final int RESULTS_MAX = 1_024;
 
+    /** The newest event that a store process has sent. */
+    private record LastNotice(long incarnation, long number) {}
+
     private final int term;
     private volatile Observations observations;
     private final Stops stops = new Stops();
@@ -30,6 +36,7 @@ final class Session {
     private final Set<String> reportedDamage = new HashSet<>();
     private final Set<String> reportedStops = new HashSet<>();
     private final Map<String, String> reportedCrashes = new HashMap<>();
+    private final Map<StoreId, LastNotice> lastNotices = new HashMap<>();
     private List<String> silentCoordinators = List.of();
     private NumberedView view;
     private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
@@ -82,6 +89,22 @@ final class Session {
     synchronized NumberedView view(List<ShardInfo> shards, List<StoreInfo> stores) {
         view = view.next(shards, stores);
         return view;
+    }
+
+    /**
+     * The events of a heartbeat that this leader has not received before. A store sends its events again when the
+     * response to a heartbeat is late or lost.
+     */
+    synchronized List<StoreEvent> newNotices(StoreId store, HeartbeatRequest beat) {
+        List<StoreEvent> notices = beat.notices();
+        if (notices.isEmpty() || beat.firstNotice() <= 0) {
+            return notices;
+        }
+        LastNotice last = lastNotices.get(store);
+        long known = last != null && last.incarnation() == beat.incarnation() ? last.number() : 0;
+        lastNotices.put(
+                store, new LastNotice(beat.incarnation(), Math.max(known, beat.firstNotice() + notices.size() - 1)));
+        return notices.subList(Math.clamp(known + 1 - beat.firstNotice(), 0, notices.size()), notices.size());
     }
 
     /** Whether this leader has not reported this crash of a coordinator yet. Marks it as reported. */

@@ -10,6 +10,7 @@ import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.StopRequest;
 import dev.ashlar.common.cluster.StoreEvent;
@@ -69,7 +70,19 @@ final class Checks {
                         .toList(),
                 beat.view(),
                 beat.logPosition(),
-                beat.load());
+                beat.load(),
+                beat.firstNotice(),
+                beat.rollout() == null ? null : valid(beat.rollout()));
+    }
+
+    private static RolloutTarget valid(RolloutTarget target) {
+        return new RolloutTarget(
+                target.resourceVersion(),
+                text("version", target.version()),
+                target.replicas(),
+                target.partition(),
+                target.updated(),
+                target.inProgress());
     }
 
     static StopRequest valid(StopRequest process) {

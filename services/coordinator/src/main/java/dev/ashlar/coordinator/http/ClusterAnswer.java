@@ -8,11 +8,13 @@ import jakarta.inject.Inject;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.ProcessReport;
+import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
@@ -22,6 +24,7 @@ import dev.ashlar.coordinator.view.CoordinatorPhases;
 import dev.ashlar.coordinator.view.Health;
 import dev.ashlar.coordinator.view.PhaseAndReason;
 import dev.ashlar.coordinator.view.StorePhases;
+import dev.ashlar.coordinator.view.Summaries;
 
 /** The cluster as this coordinator knows it: all of it when it leads, the replicated part otherwise. Any thread. */
 @ApplicationScoped
@@ -43,6 +46,7 @@ public class ClusterAnswer {
         ClusterState state = running.group().state();
         Optional<StorePhases> leading = running.control().phases();
         StorePhases phases = leading.orElseGet(running.control()::agreedPhases);
+        List<ShardInfo> shards = ClusterViews.shards(state, phases.observed(), phases.nowMs());
         List<StoreInfo> stores = ClusterViews.stores(state, phases);
         List<CoordinatorInfo> coordinators = node.members().stream()
                 .map(member -> coordinator(running, member, phases.wallMs()))
@@ -56,13 +60,14 @@ public class ClusterAnswer {
                 node.name(),
                 leading.isPresent(),
                 state.meta().mapEpoch(),
-                ClusterViews.shards(state, phases.observed(), phases.nowMs()),
+                shards,
                 stores,
                 coordinators,
                 health.word(),
                 health.problems(),
                 access.isOn(),
-                Timeline.NONE);
+                Timeline.NONE,
+                leading.isPresent() ? Summaries.of(shards, stores, coordinators, health, phases) : ClusterSummary.NONE);
     }
 
     /** A follower knows the map but not who is alive. */

@@ -6,6 +6,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Event;
@@ -20,6 +21,7 @@ import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StopRequest;
@@ -61,6 +63,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             ClusterCommand.StartTransfer.class,
             ClusterCommand.StepChange.class,
             ClusterState.Meta.class,
+            ClusterSummary.class,
             ClusterView.class,
             CoordinatorInfo.class,
             Event.class,
@@ -80,6 +83,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             ReplicaInfo.class,
             ReplicaRecord.class,
             ReplicaReport.class,
+            RolloutTarget.class,
             Settings.class,
             ShardFormat.class,
             ShardInfo.class,

@@ -99,7 +99,8 @@ public final class Observations {
                         Readiness.of(beat.readiness()),
                         readySinceMs(beat, series, nowMs),
                         diskTroubleMs(beat, series, nowMs),
-                        beat.load()));
+                        beat.load(),
+                        beat.rollout()));
         replicas.values().forEach(report -> {
             recordLeader(state, report, nowMs);
             recordMembers(report);

@@ -5,6 +5,7 @@ import java.util.Map;
 
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.StoreLoad;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.state.ClusterCommand;
@@ -23,6 +24,7 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  * @param diskTroubleMs when the store last reported in this series that its disk is full, slow or lacks space for a
  *     snapshot, by alarm
  * @param load null from a version that does not report it
+ * @param rollout null when the store does not know its StatefulSet
  */
 public record StoreSeen(
         long incarnation,
@@ -37,7 +39,8 @@ public record StoreSeen(
         Readiness readiness,
         long readySinceMs,
         Map<String, Long> diskTroubleMs,
-        StoreLoad load) {
+        StoreLoad load,
+        RolloutTarget rollout) {
     /** Alarm of a store whose disk is full: it refuses writes. */
     static final String DISK_FULL = "disk_full";
 
@@ -80,6 +83,7 @@ public record StoreSeen(
                 readiness,
                 readySinceMs,
                 diskTroubleMs,
+                null,
                 null);
     }
 

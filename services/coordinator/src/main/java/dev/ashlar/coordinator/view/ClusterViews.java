@@ -87,6 +87,7 @@ public final class ClusterViews {
                 running.map(StoreSeen::load).orElse(null),
                 phase.phase().word(),
                 phase.reason(),
-                running.isPresent() ? phases.lagEntries(store) : 0);
+                running.isPresent() ? phases.lagEntries(store) : 0,
+                seen.map(s -> s.dataBytes() + s.diskFreeBytes()).orElse(0L));
     }
 }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
@@ -35,6 +37,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
  */
 public record Health(String word, List<String> problems) {
     private static final long LAG_ENTRIES_MAX = 10_000;
+    private static final String COLLECTING = "the new leading coordinator is still collecting heartbeats";
 
     /** The health as the leading coordinator determines it. */
     public static Health of(ClusterState state, Observed observed, List<String> silentCoordinators, long nowMs) {
@@ -66,7 +69,7 @@ public record Health(String word, List<String> problems) {
         problems.addAll(StuckDecommission.of(state, observed, nowMs));
         silentCoordinators.forEach(name -> problems.add(name + " (coordinator) does not respond"));
         if (gathering) {
-            return new Health("degraded", List.of("the new leading coordinator is still collecting heartbeats"));
+            return new Health("degraded", List.of(COLLECTING));
         }
         List<String> all = new ArrayList<>(leaderless);
         all.addAll(problems);
@@ -96,6 +99,35 @@ public record Health(String word, List<String> problems) {
         return new Health(word.equals("ok") ? "degraded" : word, all);
     }
 
+    /** Whether the cluster is degraded, and has only the problems that any restart of these processes causes. */
+    boolean isExplainedByRestartOf(List<String> processes) {
+        if (!word.equals("degraded") || processes.isEmpty()) {
+            return false;
+        }
+        String name = processes.stream().map(Pattern::quote).collect(Collectors.joining("|", "(?:", ")"));
+        Pattern expected = Pattern.compile(String.join(
+                "|",
+                COLLECTING,
+                name + " (is (down|stopping|starting|catching up)|waits to stop|\\(coordinator\\) does not respond).*",
+                "shard \\d+: the replica on " + name + " (does not run|is \\d+ entries behind)"));
+        return problems.stream().allMatch(expected.asMatchPredicate());
+    }
+
+    /** Whether the replica of a shard on a store is missing, damaged or far behind. */
+    boolean hasProblemWith(int shard, String store) {
+        String replica = replicaName(shard, store) + " ";
+        return problems.stream().anyMatch(problem -> problem.startsWith(replica));
+    }
+
+    /** Whether the leading coordinator is too new to know the problems. */
+    boolean isCollecting() {
+        return problems.contains(COLLECTING);
+    }
+
+    private static String replicaName(int shard, String store) {
+        return "shard " + shard + ": the replica on " + store;
+    }
+
     private static Optional<String> phase(String name, String word, String reason) {
         Phase phase = Phase.of(word);
         String detail = reason.isEmpty() ? "" : ": " + reason;
@@ -109,8 +141,7 @@ public record Health(String word, List<String> problems) {
     private static Optional<String> damage(Observed observed, ShardRecord shard, ReplicaRecord replica) {
         return Optional.ofNullable(
                         observed.damaged().getOrDefault(shard.shard(), Map.of()).get(replica.replica()))
-                .map(why -> "shard " + shard.shard() + ": the replica on "
-                        + replica.store().name() + " is damaged: " + why);
+                .map(why -> replicaName(shard.shard(), replica.store().name()) + " is damaged: " + why);
     }
 
     private static String waitingForStores(ClusterState state) {
@@ -157,8 +188,7 @@ public record Health(String word, List<String> problems) {
                         .filter(store -> store.presence() == Presence.UP)
                         .isPresent()
                 && observed.store(replica.store()).filter(s -> s.freshAt(nowMs)).isPresent();
-        String where =
-                "shard " + shard.shard() + ": the replica on " + replica.store().name();
+        String where = replicaName(shard.shard(), replica.store().name());
         if (!replica.created()) {
             return Optional.of(where + " does not exist yet");
         }

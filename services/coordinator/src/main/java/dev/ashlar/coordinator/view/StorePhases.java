@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.view;
 
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.Readiness;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.journal.Journal;
 import dev.ashlar.coordinator.membership.Observed;
@@ -90,6 +92,14 @@ public record StorePhases(
         return !present.isEmpty() && present.stream().map(this::of).allMatch(PhaseAndReason.STOPPED::equals);
     }
 
+    /** The newest reading of the StatefulSet among the stores that are alive. */
+    public Optional<RolloutTarget> rollout() {
+        return observed.stores().values().stream()
+                .filter(seen -> seen.freshAt(nowMs) && seen.rollout() != null)
+                .map(StoreSeen::rollout)
+                .max(Comparator.comparingLong(RolloutTarget::resourceVersion));
+    }
+
     long lagEntries(StoreRecord store) {
         return lagEntries.getOrDefault(store.id(), 0L);
     }
@@ -126,7 +136,7 @@ public record StorePhases(
     }
 
     /** Whether the present process of a store has an event of this kind. */
-    private boolean sinceRegistration(StoreRecord store, String kind) {
+    public boolean sinceRegistration(StoreRecord store, String kind) {
         return newest(store, kind).map(Event::id).orElse(0L)
                 > newest(store, EventKinds.STORE_REGISTERED).map(Event::id).orElse(0L);
     }

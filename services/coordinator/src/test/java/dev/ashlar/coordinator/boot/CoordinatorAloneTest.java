@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -35,6 +36,7 @@ import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.ShardInfo;
+import dev.ashlar.common.cluster.StoreEvent;
 import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.error.ApiException;
@@ -125,6 +127,57 @@ class CoordinatorAloneTest {
         assertThat(beat(second + 1, List.of()).orders())
                 .as("a replica that existed is not made anew (S5)")
                 .isEmpty();
+    }
+
+    @Test
+    void eventsThatAStoreSendsAgainAreRecordedOnce() throws Exception {
+        start("coordinator-0");
+        long incarnation = register();
+
+        notices(incarnation, 1, "store_crashed", "first");
+        notices(incarnation, 1, "store_crashed", "first", "second");
+        notices(incarnation, 0, "store_crashed", "unnumbered");
+        notices(register(), 1, "store_crashed", "restarted");
+
+        assertThat(noticed())
+                .containsExactly("store_crashed", "first", "second", "unnumbered", "store_crashed", "restarted");
+    }
+
+    /** Sends events in a heartbeat, and waits until the journal has the last one. */
+    private void notices(long incarnation, long firstNumber, String... kinds) {
+        List<StoreEvent> events =
+                Stream.of(kinds).map(kind -> new StoreEvent(kind, "noticed")).toList();
+        awaitLease();
+        var unused = node.running()
+                .orElseThrow()
+                .control()
+                .heartbeat(new HeartbeatRequest(
+                        "store-0",
+                        DISK,
+                        incarnation,
+                        "up",
+                        List.of(),
+                        List.of(),
+                        List.of(),
+                        0,
+                        0,
+                        "",
+                        events,
+                        List.of(),
+                        0,
+                        0,
+                        null,
+                        firstNumber,
+                        null));
+        await().atMost(60, SECONDS)
+                .until(() -> noticed().contains(events.getLast().kind()));
+    }
+
+    private List<String> noticed() {
+        return node.running().orElseThrow().group().journal().after(0, 100).stream()
+                .filter(event -> event.reason().equals("noticed"))
+                .map(Event::kind)
+                .toList();
     }
 
     @Test

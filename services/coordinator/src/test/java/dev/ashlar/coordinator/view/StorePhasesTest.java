@@ -176,7 +176,9 @@ class StorePhasesTest {
                         List.of(),
                         0,
                         0,
-                        LOAD),
+                        LOAD,
+                        0,
+                        null),
                 atMs);
     }
 

@@ -135,6 +135,7 @@ class TimelineRecorderTest {
                 load,
                 phase,
                 phase.equals("down") ? "planned stop" : "",
+                0,
                 0);
         return new ClusterView(
                 "c",

@@ -311,7 +311,8 @@ public class StoreNode {
                 dataBytes(),
                 diskFreeBytes(),
                 readiness.readiness(),
-                load.now());
+                load.now(),
+                ownStop.rollout());
     }
 
     /** Size of the files in the data directory, measured within the last minute. */

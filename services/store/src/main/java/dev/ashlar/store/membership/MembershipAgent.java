@@ -340,7 +340,9 @@ final class MembershipAgent implements AutoCloseable {
                 replicas.checks(),
                 view,
                 replicas.logPosition(),
-                stats.load());
+                stats.load(),
+                notices.firstNumber(),
+                stats.rollout().orElse(null));
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);
         if (response.fenced()) {
             registration = new Registration(true, false, true, incarnation, coordinators.last(), "");

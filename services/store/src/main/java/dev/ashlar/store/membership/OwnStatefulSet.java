@@ -22,6 +22,8 @@ import io.vertx.core.net.PemTrustOptions;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.common.cluster.RolloutTarget;
+import dev.ashlar.node.config.ReportedVersion;
 
 /**
  * Client that reads the StatefulSet of this pod from the API server of Kubernetes.
@@ -37,6 +39,7 @@ import dev.ashlar.access.HttpAnswer;
 final class OwnStatefulSet {
     private static final Logger LOG = Logger.getLogger(OwnStatefulSet.class);
     private static final int TIMEOUT_MS = 5_000;
+    private static final long POLL_MS = 10_000;
     private static final int HTTPS = 443;
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
@@ -47,6 +50,7 @@ final class OwnStatefulSet {
     private final Map<String, String> environment;
     private final Path account;
     private volatile boolean readBefore;
+    private volatile Optional<RolloutTarget> rollout = Optional.empty();
 
     /**
      * Creates the client without sending a request.
@@ -70,6 +74,10 @@ final class OwnStatefulSet {
      * @throws IOException when the API server does not tell the number; the message says why
      */
     Optional<Integer> replicas(String set) throws IOException, InterruptedException {
+        return replicas(set, true);
+    }
+
+    private Optional<Integer> replicas(String set, boolean readsNamespace) throws IOException, InterruptedException {
         String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
         if (host.isEmpty() || !Files.isReadable(account.resolve("token"))) {
             return Optional.empty();
@@ -78,6 +86,7 @@ final class OwnStatefulSet {
         String path = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + set;
         HttpAnswer answer = get(host, path);
         if (answer.status() == NOT_FOUND || (readBefore && NOT_ALLOWED.contains(answer.status()))) {
+            rollout = Optional.empty();
             return Optional.of(0);
         }
         if (answer.status() != OK) {
@@ -85,7 +94,8 @@ final class OwnStatefulSet {
         }
         readBefore = true;
         JsonNode body = json.readTree(answer.body().getBytes());
-        if (isBeingDeleted(body) || isNamespaceBeingDeleted(host, namespace)) {
+        rollout = Optional.of(rolloutOf(body));
+        if (isBeingDeleted(body) || (readsNamespace && isNamespaceBeingDeleted(host, namespace))) {
             return Optional.of(0);
         }
         JsonNode replicas = body.path("spec").path("replicas");
@@ -93,6 +103,27 @@ final class OwnStatefulSet {
             throw new IOException("the API server returned no spec.replicas for " + path);
         }
         return Optional.of(replicas.intValue());
+    }
+
+    /** The rollout as of the last request. A store that is told to stop makes one at once, so a new step shows promptly. */
+    Optional<RolloutTarget> rollout() {
+        return rollout;
+    }
+
+    private static RolloutTarget rolloutOf(JsonNode set) {
+        String version = "";
+        for (JsonNode container : set.at("/spec/template/spec/containers")) {
+            if (container.path("name").asText().equals("store")) {
+                version = ReportedVersion.tag(container.path("image").asText());
+            }
+        }
+        return new RolloutTarget(
+                set.at("/metadata/resourceVersion").asLong(),
+                version,
+                set.at("/spec/replicas").asInt(),
+                set.at("/spec/updateStrategy/rollingUpdate/partition").asInt(),
+                set.at("/status/updatedReplicas").asInt(),
+                !set.at("/status/currentRevision").equals(set.at("/status/updateRevision")));
     }
 
     /** Roles of earlier manifests do not permit the question: the answer is no then. */
@@ -106,17 +137,32 @@ final class OwnStatefulSet {
         return object.path("metadata").has("deletionTimestamp");
     }
 
-    /** Reads the set once, and logs a warning when that fails: a scale-in and a stop of the whole set depend on it. */
-    void check(String set) {
+    /**
+     * Reads the set periodically until the process ends; returns at once outside Kubernetes. Logs a warning when the first
+     * request fails, since a scale-in and a stop of the whole set depend on the permission.
+     */
+    void follow(String set) {
         try {
-            var unused = replicas(set);
-        } catch (IOException notTold) {
-            LOG.warnf(
+            for (boolean first = true; poll(set, first); first = false) {
+                Thread.sleep(POLL_MS);
+            }
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns whether this process runs in a pod. */
+    private boolean poll(String set, boolean warns) throws InterruptedException {
+        try {
+            return replicas(set, false).isPresent();
+        } catch (IOException | RuntimeException notTold) { // Vert.x throws the latter while the process ends.
+            rollout = Optional.empty();
+            LOG.logf(
+                    warns ? Logger.Level.WARN : Logger.Level.DEBUG,
                     "this pod cannot read its StatefulSet: a scale-in will not move its replicas away, and a stop of all pods"
                             + " will take minutes. Allow its service account to get StatefulSets. %s",
                     notTold.getMessage());
-        } catch (InterruptedException stopping) {
-            Thread.currentThread().interrupt();
+            return true;
         }
     }
 

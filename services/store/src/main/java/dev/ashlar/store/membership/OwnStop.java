@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.common.cluster.GateAnswer;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.node.stop.SafeStop;
 import dev.ashlar.store.replica.Replicas;
 
@@ -29,9 +30,14 @@ public class OwnStop {
         this.replicas = replicas;
     }
 
-    /** Checks once, in the background, that the API server answers: {@link OwnStatefulSet#check}. */
+    /** The StatefulSet as it was last read; empty when it is unknown. */
+    public Optional<RolloutTarget> rollout() {
+        return set.rollout();
+    }
+
+    /** Begins to read the StatefulSet in the background: {@link OwnStatefulSet#follow}. */
     public void prepare(String pod) {
-        Thread.ofPlatform().daemon().name("statefulset").start(() -> set.check(pod.replaceFirst("-\\d+$", "")));
+        Thread.ofPlatform().daemon().name("statefulset").start(() -> set.follow(pod.replaceFirst("-\\d+$", "")));
     }
 
     /** @param leaveMs how long the replicas may take to move away from a pod that the StatefulSet no longer includes */

@@ -14,6 +14,7 @@ final class PendingEvents {
     static final int EVENTS_MAX = 1_000;
 
     private final Queue<StoreEvent> queue = new ArrayDeque<>();
+    private long firstNumber = 1;
 
     synchronized void add(StoreEvent event) {
         if (queue.size() < EVENTS_MAX) {
@@ -29,9 +30,15 @@ final class PendingEvents {
         return queue.stream().limit(Limits.NOTICES_MAX).toList();
     }
 
+    /** Sequence number of the oldest event, by which coordinators recognize an event that is sent again. */
+    synchronized long firstNumber() {
+        return firstNumber;
+    }
+
     /** Removes the events of a heartbeat that got a response. */
     synchronized void sent(List<StoreEvent> events) {
         events.forEach(event -> queue.remove());
+        firstNumber += events.size();
         notifyAll();
     }
 

@@ -1,8 +1,10 @@
 package dev.ashlar.store.membership;
 
 import java.util.List;
+import java.util.Optional;
 
 import dev.ashlar.common.cluster.Readiness;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.StoreLoad;
 import dev.ashlar.common.cluster.StoreState;
 
@@ -18,4 +20,5 @@ public record StoreStats(
         long dataBytes,
         long diskFreeBytes,
         Readiness readiness,
-        StoreLoad load) {}
+        StoreLoad load,
+        Optional<RolloutTarget> rollout) {}

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 
 import dev.ashlar.common.cluster.AdminAnswer;
+import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Event;
@@ -17,6 +18,7 @@ import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StopRequest;
@@ -31,6 +33,7 @@ import dev.ashlar.common.cluster.Timeline;
             // Named in application.properties and created by that name.
             PropertyNamingStrategies.SnakeCaseStrategy.class,
             AdminAnswer.class,
+            ClusterSummary.class,
             ClusterView.class,
             CoordinatorInfo.class,
             GateAnswer.class,
@@ -45,6 +48,7 @@ import dev.ashlar.common.cluster.Timeline;
             ReplicaCheck.class,
             ReplicaInfo.class,
             ReplicaReport.class,
+            RolloutTarget.class,
             ShardFormat.class,
             ShardInfo.class,
             StopRequest.class,

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import dev.ashlar.common.cluster.RolloutTarget;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -49,6 +51,19 @@ class OwnStatefulSetTest {
         answer(200, "{\"metadata\":{\"name\":\"store\"},\"spec\":{\"replicas\":3},\"status\":{\"replicas\":5}}");
         assertThat(set(environment()).replicas("store")).hasValue(3);
         assertThat(authorization).doesNotContain("secret");
+    }
+
+    @Test
+    void remembersTheRollout() throws Exception {
+        answer(200, """
+                {"metadata":{"resourceVersion":"812"},
+                 "spec":{"replicas":3,"updateStrategy":{"rollingUpdate":{"partition":2}},"template":{"spec":{"containers":[
+                  {"name":"store","image":"r:5000/ashlar/store:1.2.0@sha256:00"},{"name":"proxy","image":"proxy:9"}]}}},
+                 "status":{"updatedReplicas":1,"currentRevision":"store-a","updateRevision":"store-b"}}""");
+        OwnStatefulSet set = set(environment());
+
+        assertThat(set.replicas("store")).hasValue(3);
+        assertThat(set.rollout()).hasValue(new RolloutTarget(812, "1.2.0", 3, 2, 1, true));
     }
 
     @Test

@@ -19,7 +19,7 @@ class StatusTest {
                 {"store":"store-1.00000000000000bb","replica":1,"kind":"learner"}]}],
              "stores":[
               {"name":"store-0","disk_id":"00000000000000aa","zone":"z1","state":"up","incarnation":1,"version":"0.1.0",
-               "http_address":"127.0.0.1:8080","leaders":1,"replicas":1,"data_bytes":1536,"last_seen_ms_ago":300,"alarms":[]},
+               "http_address":"127.0.0.1:8080","leaders":1,"replicas":1,"data_bytes":1536,"capacity_bytes":6144,"last_seen_ms_ago":300,"alarms":[]},
               {"name":"store-1","disk_id":"00000000000000bb","zone":null,"state":"down","incarnation":1,"version":"0.1.0",
                "http_address":"127.0.0.1:8081","leaders":0,"replicas":2,"data_bytes":0,"last_seen_ms_ago":15000,
                "alarms":["disk_full"],"a_new_field":1}],
@@ -44,9 +44,9 @@ class StatusTest {
                         0      store-0  3     9         L        !
                         1      ?        0     0         ·        !
 
-                        STORE    STATE    ZONE  VERSION  LEADERS  REPLICAS  DATA     SEEN       API             ALARMS
-                        store-0  serving  z1    0.1.0    1        1         1.5 KiB  0.3 s ago  127.0.0.1:8080  -
-                        store-1  down     -     0.1.0    0        2         0 B      15 s ago   127.0.0.1:8081  disk_full
+                        STORE    STATE  ZONE  VERSION  LEADERS  REPLICAS  DISK     SEEN       API             ALARMS     CAPACITY        PHASE
+                        store-0  up     z1    0.1.0    1        1         1.5 KiB  0.3 s ago  127.0.0.1:8080  -          25% of 6.0 KiB  serving
+                        store-1  down   -     0.1.0    0        2         0 B      15 s ago   127.0.0.1:8081  disk_full  -               down
 
                         COORDINATOR    STATE    VERSION  ROLE    API
                         coordinator-0  serving  -        leader  127.0.0.1:8180

@@ -14,6 +14,7 @@ class StatusWatchTest {
              "problems":["store-0 waits to stop: shard 0: store-1 is catching up"],
              "stores":[
               {"name":"store-0","state":"up","phase":"waiting_to_stop","version":"1.0","leaders":1,"replicas":1,
+               "data_bytes":1024,"capacity_bytes":4096,
                "http_address":"","load":{"reads_per_s":100.5,"writes_per_s":20,"failed_per_s":0.2,"p99_ms":5}},
               {"name":"store-1","state":"up","phase":"catching_up","version":"2.0","replicas":1,"lag_entries":7000}],
              "coordinators":[{"name":"coordinator-0","leader":true,"phase":"serving","version":"1.0"}],
@@ -42,8 +43,8 @@ class StatusWatchTest {
             assertThat(store.asked.getFirst().uri()).isEqualTo("/v1/cluster?timeline=true");
             assertThat(ran.out().lines().map(line -> line.replaceAll(" {2,}", "  ")))
                     .contains(
-                            "store-0  1.0  waiting to stop  leader  0  121  0.2  5 ms",
-                            "store-1  2.0  catching up  follower  7000  0  0  -",
+                            "store-0  1.0  waiting to stop  leader  0  121  0.2  5 ms  25% of 4.0 KiB",
+                            "store-1  2.0  catching up  follower  7000  0  0  -  -",
                             "coordinator-0  1.0  serving  leader",
                             "! store-0 waits to stop: shard 0: store-1 is catching up",
                             "store-0  ────w",
@@ -56,6 +57,35 @@ class StatusWatchTest {
                             "new leaders  ·1 ··  1",
                             "── 1.0  ══ 2.0");
             assertThat(ran.out()).contains("store-1 crashed: killed").doesNotContain("\u001b");
+        }
+    }
+
+    @Test
+    void aPlannedRestartIsProgressButStillFailsTheCheck() {
+        String planned = ROLLOUT.replace(
+                "\"stores\":", "\"summary\":{\"text\":\"Rolling out 2.0.\",\"progressing\":true},\"stores\":");
+        try (FakeStore store = new FakeStore().answers(200, planned)) {
+            Ran frame = Ran.ashlar("status", "-w", "--frames", "1", "-e", store.url());
+            Ran check = Ran.ashlar("status", "--check", "-e", store.url());
+
+            assertThat(frame.out())
+                    .contains("health progressing", "\nRolling out 2.0.\n", "· store-0 waits")
+                    .doesNotContain("degraded");
+            assertThat(check.out()).contains("health degraded (progressing)", "\nRolling out 2.0.\n");
+            assertThat(check.exit()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void theEventOfACrashFitsTheScreen() {
+        String crash =
+                "the process of version 0.2.0 that started at 2026-01-01T00:00:00Z was killed, crashed or lost power";
+        try (FakeStore store = new FakeStore().answers(200, ROLLOUT.replace("killed", crash))) {
+            String out = Ran.ashlar("status", "-w", "--frames", "1", "-e", store.url())
+                    .out();
+
+            assertThat(out.lines()).allMatch(line -> line.length() <= 120);
+            assertThat(out).containsIgnoringWhitespaces(crash);
         }
     }
 

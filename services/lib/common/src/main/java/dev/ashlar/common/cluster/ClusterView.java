@@ -17,10 +17,40 @@ public record ClusterView(
         String health,
         List<String> problems,
         boolean auth,
-        Timeline timeline) {
+        Timeline timeline,
+        ClusterSummary summary) {
 
     public ClusterView {
         timeline = timeline == null ? Timeline.NONE : timeline;
+        summary = summary == null ? ClusterSummary.NONE : summary;
+    }
+
+    /** A view without a summary. */
+    public ClusterView(
+            String clusterId,
+            String source,
+            boolean authoritative,
+            long mapEpoch,
+            List<ShardInfo> shards,
+            List<StoreInfo> stores,
+            List<CoordinatorInfo> coordinators,
+            String health,
+            List<String> problems,
+            boolean auth,
+            Timeline timeline) {
+        this(
+                clusterId,
+                source,
+                authoritative,
+                mapEpoch,
+                shards,
+                stores,
+                coordinators,
+                health,
+                problems,
+                auth,
+                timeline,
+                null);
     }
 
     public ClusterView with(Timeline other) {
@@ -35,6 +65,7 @@ public record ClusterView(
                 health,
                 problems,
                 auth,
-                other);
+                other,
+                summary);
     }
 }

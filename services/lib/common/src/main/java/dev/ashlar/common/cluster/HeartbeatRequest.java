@@ -7,6 +7,9 @@ import java.util.List;
  * {@code POST /internal/v1/stores/heartbeat}. {@code readiness} is ready or starting, empty from a version that does
  * not report it. {@code view} is the one of the last response, 0 without a response. {@code logPosition} only grows for
  * a disk, 0 from a version that does not report it. {@code load} is null from such a version.
+ *
+ * @param firstNotice sequence number of the first of {@code notices} in this process, from 1; 0 from an older version
+ * @param rollout null outside Kubernetes, and from an older version
  */
 public record HeartbeatRequest(
         String name,
@@ -23,7 +26,9 @@ public record HeartbeatRequest(
         List<ReplicaCheck> checks,
         long view,
         long logPosition,
-        StoreLoad load) {
+        StoreLoad load,
+        long firstNotice,
+        RolloutTarget rollout) {
     /** Heartbeat without a load. */
     public HeartbeatRequest(
             String name,
@@ -55,6 +60,8 @@ public record HeartbeatRequest(
                 checks,
                 view,
                 logPosition,
+                null,
+                0,
                 null);
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param phaseReason for people: for whom the store waits, or why it is down; may be empty
  * @param lagEntries committed log entries that the slowest replica of the store had not applied at its last heartbeat
+ * @param capacityBytes {@code dataBytes} plus the free space of the disk; 0 when unknown
  */
 public record StoreInfo(
         String name,
@@ -26,7 +27,8 @@ public record StoreInfo(
         StoreLoad load,
         String phase,
         String phaseReason,
-        long lagEntries) {
+        long lagEntries,
+        long capacityBytes) {
 
     /** A coordinator of an older version reports no phase. It is then derived from the state. */
     public StoreInfo {
@@ -70,6 +72,7 @@ public record StoreInfo(
                 null,
                 "",
                 "",
+                0,
                 0);
     }
 
@@ -105,6 +108,7 @@ public record StoreInfo(
                 null,
                 newPhase,
                 reason,
+                0,
                 0);
     }
 }

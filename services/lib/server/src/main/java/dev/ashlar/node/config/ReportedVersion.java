@@ -23,7 +23,7 @@ public final class ReportedVersion {
     }
 
     /** The tag of an image reference, or else its digest; empty when it has neither. A plain version is returned as it is. */
-    static String tag(String reference) {
+    public static String tag(String reference) {
         String[] nameAndDigest = reference.strip().split("@", 2);
         String name = nameAndDigest[0];
         // A colon before the last slash belongs to the port of a registry.

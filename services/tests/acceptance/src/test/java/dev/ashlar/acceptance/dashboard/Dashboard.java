@@ -94,7 +94,7 @@ abstract class Dashboard {
     void changeCluster(String change) {
         browser.eval("window.real ??= fetch; window.fetch = async (path, options) => {"
                 + " const answer = await real(path, options);"
-                + " if (path !== '/v1/cluster') return answer;"
+                + " if (!path.startsWith('/v1/cluster')) return answer;"
                 + " const view = await answer.json(); " + change + "; return Response.json(view); }; 0");
     }
 

@@ -120,6 +120,24 @@ class DashboardTest extends Dashboard {
     }
 
     @Test
+    void theLivePageShowsFaultToleranceDiskUseAndProgress() throws Exception {
+        browser.load(page + "#/live");
+        browser.awaitText("No store may fail.");
+        browser.awaitTrue("/^Disk .+ of .+iB$/.test(document.querySelector('.disk').textContent)");
+
+        changeCluster("view.health = 'degraded'; view.problems = ['store-0 is stopping'];"
+                + " view.summary = {text: 'Rolling out 1.2.0: 1 of 3 stores.', progressing: true};"
+                + " view.timeline.samples = [{at_ms: view.timeline.to_ms, p99_ms: 10000}]");
+        browser.awaitText("Rolling out 1.2.0: 1 of 3 stores.");
+        picture("live-progressing", WIDE, false);
+
+        assertThat(texts("#health")).containsExactly("progressing");
+        assertThat(texts(".problems.progressing li")).containsExactly("store-0 is stopping");
+        browser.awaitTrue("[...document.querySelectorAll('.row > span')]"
+                + ".some(label => label.textContent === 'max 10,000 ms' && label.scrollWidth <= label.clientWidth)");
+    }
+
+    @Test
     void theLivePageTellsAPlannedStopFromACrash() throws Exception {
         ServerProcess store = cluster.stores().getFirst();
         browser.load(page + "#/live");

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Event;
@@ -46,7 +47,17 @@ public final class ClusterJson {
                 text(json, "health"),
                 texts(json.path("problems")),
                 json.path("auth").asBoolean(),
-                timeline(json.path("timeline")));
+                timeline(json.path("timeline")),
+                summary(json.path("summary")));
+    }
+
+    private static ClusterSummary summary(JsonValue json) {
+        return text(json, "text").isEmpty()
+                ? ClusterSummary.NONE
+                : new ClusterSummary(
+                        text(json, "text"),
+                        json.path("progressing").asBoolean(),
+                        json.path("fault_tolerance").asInt());
     }
 
     private static Timeline timeline(JsonValue json) {
@@ -115,7 +126,8 @@ public final class ClusterJson {
                 load(json.path("load")),
                 text(json, "phase"),
                 text(json, "phase_reason"),
-                json.path("lag_entries").asLong());
+                json.path("lag_entries").asLong(),
+                json.path("capacity_bytes").asLong());
     }
 
     private static StoreLoad load(JsonValue json) {

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.common.cluster.ClusterView;
@@ -27,7 +28,9 @@ public final class ClusterTables {
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
         out.println("cluster " + text(view.clusterId()) + "   health " + colors.state(text(view.health()))
-                + "   map epoch " + view.mapEpoch() + "   " + source(view));
+                + (view.summary().progressing() ? " (" + colors.state("progressing") + ")" : "") + "   map epoch "
+                + view.mapEpoch() + "   " + source(view));
+        summary(view).ifPresent(out::println);
         List<StoreInfo> stores = list(view.stores());
         if (!list(view.shards()).isEmpty()) {
             out.println();
@@ -58,6 +61,21 @@ public final class ClusterTables {
 
     static String source(ClusterView view) {
         return "as seen by " + text(view.source()) + (view.authoritative() ? " (coordinator leader)" : "");
+    }
+
+    /** The rollout and the fault tolerance, which only the leading coordinator reports. */
+    static Optional<String> summary(ClusterView view) {
+        return Optional.of(view.summary().text())
+                .filter(text -> !text.isEmpty())
+                .map(ValuePreview::printable);
+    }
+
+    /** Disk use against capacity, such as {@code 7% of 1.0 GiB}. */
+    static String capacity(StoreInfo store) {
+        return store.capacityBytes() <= 0
+                ? "-"
+                : Math.round(100.0 * store.dataBytes() / store.capacityBytes()) + "% of "
+                        + Size.of(store.capacityBytes());
     }
 
     /** The phase of a store, and behind it what an operator has ordered. */
@@ -130,12 +148,24 @@ public final class ClusterTables {
     }
 
     private static Table stores(List<StoreInfo> stores, Colors colors) {
-        Table table =
-                new Table("STORE", "STATE", "ZONE", "VERSION", "LEADERS", "REPLICAS", "DATA", "SEEN", "API", "ALARMS");
+        // Scripts read columns by position, so new ones go to the end.
+        Table table = new Table(
+                "STORE",
+                "STATE",
+                "ZONE",
+                "VERSION",
+                "LEADERS",
+                "REPLICAS",
+                "DISK",
+                "SEEN",
+                "API",
+                "ALARMS",
+                "CAPACITY",
+                "PHASE");
         for (StoreInfo store : stores) {
             table.row(
                     text(store.name()),
-                    state(store, colors),
+                    colors.state(text(store.state())),
                     text(store.zone()),
                     text(store.version()),
                     Integer.toString(store.leaders()),
@@ -143,7 +173,9 @@ public final class ClusterTables {
                     Size.of(store.dataBytes()),
                     store.lastSeenMsAgo() < 0 ? "-" : ago(store.lastSeenMsAgo()),
                     text(store.httpAddress()),
-                    list(store.alarms()).isEmpty() ? "-" : colors.alarm(text(String.join(", ", list(store.alarms())))));
+                    list(store.alarms()).isEmpty() ? "-" : colors.alarm(text(String.join(", ", list(store.alarms())))),
+                    capacity(store),
+                    state(store, colors));
         }
         return table;
     }

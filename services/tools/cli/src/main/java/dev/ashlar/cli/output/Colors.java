@@ -12,6 +12,7 @@ final class Colors {
     private static final String RED = "31";
     private static final String GREEN = "32";
     private static final String YELLOW = "33";
+    private static final String CYAN = "36";
 
     /** Blue, magenta and cyan. */
     private static final List<String> VERSIONS = List.of("34", "35", "36");
@@ -33,6 +34,7 @@ final class Colors {
         return switch (word) {
             case "down", "lost", "unavailable" -> paint(RED, word);
             case "degraded", "starting", "catching up", "waiting to stop", "stopping" -> paint(YELLOW, word);
+            case "progressing" -> paint(CYAN, word);
             case "ok" -> paint(GREEN, word);
             default -> word;
         };

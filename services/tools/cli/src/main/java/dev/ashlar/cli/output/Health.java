@@ -41,6 +41,7 @@ public final class Health {
                 found && OK.equals(view.health()) ? "degraded" : view.health(),
                 problems,
                 view.auth(),
-                view.timeline());
+                view.timeline(),
+                view.summary());
     }
 }

@@ -6,6 +6,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.common.cluster.ClusterView;
@@ -24,6 +25,7 @@ import dev.ashlar.common.cluster.StoreLoad;
 public record LiveFrame(List<String> lines, String gist) {
     private static final int PROBLEMS_MAX = 6;
     private static final int EVENTS_MAX = 5;
+    private static final int EVENT_COLUMNS = 100;
     private static final DateTimeFormatter CLOCK = DateTimeFormatter.ofPattern("HH:mm:ss");
 
     public static LiveFrame of(ClusterView answered, Instant now, ZoneId zone, Terminal terminal) {
@@ -31,11 +33,12 @@ public record LiveFrame(List<String> lines, String gist) {
         Colors colors = Colors.of(terminal);
         DateTimeFormatter clock = CLOCK.withZone(zone);
         List<String> lines = new ArrayList<>();
-        lines.add(clock.format(now) + "   health " + colors.state(ClusterTables.text(view.health())) + "   "
-                + ClusterTables.source(view));
+        String health = view.summary().progressing() ? "progressing" : ClusterTables.text(view.health());
+        lines.add(clock.format(now) + "   health " + colors.state(health) + "   " + ClusterTables.source(view));
+        ClusterTables.summary(view).ifPresent(lines::add);
         lines.add("");
         List<List<String>> processes = processes(view, colors);
-        Table table = new Table("PROCESS", "VERSION", "STATE", "ROLE", "LAG", "REQ/S", "FAILED/S", "P99");
+        Table table = new Table("PROCESS", "VERSION", "STATE", "ROLE", "LAG", "REQ/S", "FAILED/S", "P99", "DISK");
         processes.forEach(table::row);
         lines.addAll(table.lines());
         List<String> problems = problems(view);
@@ -49,11 +52,12 @@ public record LiveFrame(List<String> lines, String gist) {
         section(
                 lines,
                 events.subList(Math.max(0, events.size() - EVENTS_MAX), events.size()).stream()
-                        .map(event -> event(event, clock, colors))
+                        .flatMap(event -> wrapped(event(event, clock, colors)))
                         .toList());
         return new LiveFrame(
                 List.copyOf(lines),
-                view.health()
+                health
+                        + view.summary().text()
                         + problems
                         + processes.stream().map(row -> row.subList(0, 4)).toList());
     }
@@ -91,7 +95,8 @@ public record LiveFrame(List<String> lines, String gist) {
                     measured ? Long.toString(store.lagEntries()) : "-",
                     measured ? rate(load.readsPerS() + load.writesPerS()) : "-",
                     !measured ? "-" : load.failedPerS() > 0 ? colors.alarm(rate(load.failedPerS())) : "0",
-                    measured && load.p99Ms() > 0 ? load.p99Ms() + " ms" : "-"));
+                    measured && load.p99Ms() > 0 ? load.p99Ms() + " ms" : "-",
+                    ClusterTables.capacity(store)));
         }
         for (CoordinatorInfo coordinator : view.coordinators()) {
             rows.add(List.of(
@@ -99,6 +104,7 @@ public record LiveFrame(List<String> lines, String gist) {
                     ClusterTables.text(coordinator.version()),
                     ClusterTables.state(coordinator, colors),
                     ClusterTables.role(coordinator),
+                    "",
                     "",
                     "",
                     "",
@@ -122,6 +128,7 @@ public record LiveFrame(List<String> lines, String gist) {
 
     private static List<String> problems(ClusterView view) {
         List<String> lines = new ArrayList<>();
+        String mark = view.summary().progressing() ? "· " : "! ";
         for (String problem : view.problems()
                 .subList(0, Math.min(PROBLEMS_MAX, view.problems().size()))) {
             String cause = view.stores().stream()
@@ -130,12 +137,20 @@ public record LiveFrame(List<String> lines, String gist) {
                     .map(store -> ": " + store.phaseReason())
                     .findFirst()
                     .orElse("");
-            lines.add("! " + ValuePreview.printable(problem + cause));
+            lines.add(mark + ValuePreview.printable(problem + cause));
         }
         if (view.problems().size() > PROBLEMS_MAX) {
-            lines.add("! and " + (view.problems().size() - PROBLEMS_MAX) + " more; `ashlar status` lists all");
+            lines.add(mark + "and " + (view.problems().size() - PROBLEMS_MAX) + " more; `ashlar status` lists all");
         }
         return lines;
+    }
+
+    /** Breaks the line of a long event once, since a terminal cuts the lines of a frame. */
+    private static Stream<String> wrapped(String line) {
+        int blank = line.lastIndexOf(' ', EVENT_COLUMNS);
+        return line.length() <= EVENT_COLUMNS
+                ? Stream.of(line)
+                : Stream.of(line.substring(0, blank), " ".repeat("HH:mm:ss ".length()) + line.substring(blank));
     }
 
     private static String event(Event event, DateTimeFormatter clock, Colors colors) {

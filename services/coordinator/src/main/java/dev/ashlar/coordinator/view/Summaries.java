@@ -1,0 +1,115 @@
+package dev.ashlar.coordinator.view;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.ClusterSummary;
+import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.ReplicaInfo;
+import dev.ashlar.common.cluster.ReplicaKind;
+import dev.ashlar.common.cluster.RolloutTarget;
+import dev.ashlar.common.cluster.ShardInfo;
+import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.cluster.StoreState;
+/**
+ * Builds the {@link ClusterSummary}, such as "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. One store may
+ * fail."
+ */
+public final class Summaries {
+    private Summaries() {}
+
+    public static ClusterSummary of(
+            List<ShardInfo> shards,
+            List<StoreInfo> stores,
+            List<CoordinatorInfo> coordinators,
+            Health health,
+            StorePhases phases) {
+        if (shards.isEmpty()) {
+            return ClusterSummary.NONE;
+        }
+        PlannedRestarts restarts = PlannedRestarts.of(stores, coordinators, phases.journal(), phases.wallMs());
+        int tolerance = health.isCollecting() ? -1 : faultTolerance(shards, stores, health);
+        String text = Stream.of(
+                        rollout(stores, phases.rollout()),
+                        sentence(restarts.onTime(), "restarting"),
+                        sentence(restarts.overdue(), "overdue after a planned stop"),
+                        health.word().equals("unavailable") ? "A shard has no leader." : toleranceText(tolerance))
+                .filter(sentence -> !sentence.isEmpty())
+                .collect(Collectors.joining(" "));
+        return new ClusterSummary(
+                text, restarts.othersServe() && health.isExplainedByRestartOf(restarts.onTime()), tolerance);
+    }
+
+    private static String rollout(List<StoreInfo> all, Optional<RolloutTarget> known) {
+        List<StoreInfo> stores = all.stream()
+                .filter(store -> StoreState.of(store.state()) != StoreState.LOST)
+                .filter(store -> store.replicas() > 0 || Phase.of(store.phase()) != Phase.DOWN)
+                .toList();
+        Map<String, Long> versions =
+                stores.stream().collect(Collectors.groupingBy(StoreInfo::version, TreeMap::new, Collectors.counting()));
+        boolean mixed = versions.size() > 1;
+        if (known.isEmpty()) {
+            return mixed
+                    ? versions.entrySet().stream()
+                            .map(each -> each.getValue() + " on " + each.getKey())
+                            .collect(Collectors.joining(", ", "Stores: ", "."))
+                    : "";
+        }
+        RolloutTarget target = known.get();
+        // Kubernetes reports no update in progress while it rolls a canary back.
+        if (!target.inProgress() && !mixed) {
+            return "";
+        }
+        // The stores' versions are more recent than the reading, but do not show a change of settings.
+        long updated = mixed ? versions.getOrDefault(target.version(), (long) target.updated()) : target.updated();
+        boolean paused = target.partition() > 0
+                && updated >= target.replicas() - target.partition()
+                && stores.stream().allMatch(store -> Phase.of(store.phase()) == Phase.SERVING);
+        return "Rolling out " + (target.version().isEmpty() ? "an update" : target.version()) + ": " + updated + " of "
+                + target.replicas() + " stores" + (paused ? ", paused at partition " + target.partition() : "") + ".";
+    }
+
+    /** The healthy voters beyond a majority, in the shard that has the fewest. */
+    private static int faultTolerance(List<ShardInfo> shards, List<StoreInfo> stores, Health health) {
+        Set<String> serving = stores.stream()
+                .filter(store ->
+                        Phase.of(store.phase()) == Phase.SERVING || Phase.of(store.phase()) == Phase.WAITING_TO_STOP)
+                .filter(store -> !store.alarms().contains("disk_full"))
+                .map(store -> store.name() + "." + store.diskId())
+                .collect(Collectors.toSet());
+        int fewest = Integer.MAX_VALUE;
+        for (ShardInfo shard : shards) {
+            List<String> voters = shard.replicas().stream()
+                    .filter(replica -> replica.kind().equals(ReplicaKind.VOTER.word()))
+                    .map(ReplicaInfo::store)
+                    .toList();
+            long healthy = voters.stream()
+                    .filter(store -> serving.contains(store)
+                            && !health.hasProblemWith(
+                                    shard.shard(), StoreId.parse(store).name()))
+                    .count();
+            fewest = Math.min(fewest, (int) healthy - (voters.size() / 2 + 1));
+        }
+        return Math.max(0, fewest);
+    }
+
+    private static String toleranceText(int stores) {
+        return switch (stores) {
+            case -1 -> "The fault tolerance is not known yet.";
+            case 0 -> "No store may fail.";
+            case 1 -> "One store may fail.";
+            default -> stores + " stores may fail.";
+        };
+    }
+
+    private static String sentence(List<String> names, String state) {
+        return names.isEmpty() ? "" : String.join(", ", names) + (names.size() == 1 ? " is " : " are ") + state + ".";
+    }
+}

@@ -1,0 +1,13 @@
+package dev.ashlar.common.cluster;
+
+/**
+ * The state of a cluster in one line, from the leading coordinator.
+ *
+ * @param text for people: the rollout, planned restarts and the fault tolerance
+ * @param progressing whether the health is degraded only by planned restarts that are not overdue
+ * @param faultTolerance how many more stores may fail before a shard loses its quorum; -1 when unknown
+ */
+public record ClusterSummary(String text, boolean progressing, int faultTolerance) {
+    /** In the view of any other process, or of an older version. */
+    public static final ClusterSummary NONE = new ClusterSummary("", false, -1);
+}
