@@ -11,7 +11,7 @@ help: ## List the targets
 	@printf '\nSUITE: %s\nNAME:  %s\n' '$(TEST_SUITES)' '$(BENCHMARKS)' | fold -s -w 120
 run: build $(if $(NATIVE),native-build) ## A cluster on this machine: 3 stores, 3 coordinators (NATIVE=1, ARGS='--stores 5')
 	@bin/ashlar dev $(if $(NATIVE),--native) $(ARGS)
-demo: $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollouts and a recovery through Argo CD, on kind (ACT=2, NATIVE=1; docs/demo.md)
+demo: demo-prerequisites $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollouts and a recovery through Argo CD, on kind (ACT=2, NATIVE=1; docs/demo.md)
 	@JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/demo $(DRILLS)
 
 ##@ Build and test

@@ -9,25 +9,38 @@
 #   metric NAME SERIES VALUE                        a line of the pod's /q/metrics; none if the page could not be read
 #
 # SIDE is `updated` from the partition up, and `other` below it. STATE is ready, unready, stopping, missing, outdated
-# (still on the old version), CrashLoopBackOff or ImagePullBackOff. READY-SINCE changes whenever the readiness does.
+# (still on the old version), unknown (kubectl has failed), CrashLoopBackOff or ImagePullBackOff.
+# READY-SINCE changes whenever the readiness does.
 #
 # The first line of the output is the verdict and its reason. A table of the figures follows.
 #
 #   wait      take another sample
 #   promote   all pods were ready for `soak` seconds, and the updated ones did no worse than the others
 #   revert    the new version is at fault
-#   hold      no soak was possible for `limit` seconds, or the other pods fail; the new version may not be to blame
+#   hold      evidence is missing, or the other pods fail; the new version may not be to blame
+#
+# The environment variable CANARY_NAME sets the threshold NAME. An invalid value is reported with exit code 2.
 
 BEGIN {
-  MIN_REQUESTS = 50     # on each side; with fewer, refusals and latency are noise
-  MIN_ERRORS = 5        # fewer may be a change of the leader
-  FAILED_MARGIN = 0.01  # above the others' share
-  REFUSED_MAX = 0.9     # when the others have too few requests to compare with
-  FAILED_MAX = 0.05     # whatever the others do: an updated leader can make all stores fail
-  REFUSED_MARGIN = 0.10 # wide, because one client with a wrong token may be connected to the canary
-  LATENCY_FACTOR = 3
-  LATENCY_MARGIN = 0.1  # seconds; a new pod is a follower with cold caches
-  LAG_MAX = 10          # seconds
+  MIN_REQUESTS = setting("MIN_REQUESTS", 50, 1, 1000000) # on each side; with fewer, refusals and latency are noise
+  MIN_ERRORS = setting("MIN_ERRORS", 5, 1, 1000000)      # fewer may be a change of the leader
+  FAILED_MARGIN = setting("FAILED_MARGIN", 0.01, 0, 1)   # above the others' share
+  REFUSED_MAX = setting("REFUSED_MAX", 0.9, 0, 1)        # when the others have too few requests to compare with
+  FAILED_MAX = setting("FAILED_MAX", 0.05, 0, 1)         # whatever the others do: an updated leader can make all fail
+  REFUSED_MARGIN = setting("REFUSED_MARGIN", 0.10, 0, 1) # wide: a client with a wrong token may be on the canary
+  LATENCY_FACTOR = setting("LATENCY_FACTOR", 3, 1, 1000)
+  LATENCY_MARGIN = setting("LATENCY_MARGIN", 0.1, 0, 10) # seconds; a new pod is a follower with cold caches
+  LAG_MAX = setting("LAG_MAX", 10, 1, 100000)            # seconds
+  REQUIRE_TRAFFIC = setting("REQUIRE_TRAFFIC", 0, 0, 1)
+  OUTCOME_COUNT = split("ok refused unavailable unknown error", OUTCOMES, " ")
+}
+
+function setting(name, usual, least, most,    text) {
+  text = ENVIRON["CANARY_" name] ""
+  if (text == "") return usual
+  if (text !~ /^[0-9]*[.]?[0-9]+$/ || text + 0 < least || text + 0 > most)
+    invalid = "CANARY_" name " is a number from " least " to " most ", not '" text "'"
+  return text + 0
 }
 
 $1 == "sample" { at[++samples] = $2 + 0 }
@@ -40,16 +53,21 @@ $1 == "pod" {
 
 $1 == "metric" {
   scraped[samples, $2] = 1
+  if ($3 ~ /^ashlar_shard_/) has[samples, $2, "replica"] = 1
+  if ($4 !~ /^[0-9]/) next # NaN
   # Locks and watches wait for other clients, so their outcome and latency say nothing about the store.
   for_keys = label("kind") !~ /^(lock|watch|other)$/
   if ($3 ~ /^ashlar_requests_total[{]/ && for_keys) {
     count("requests")
+    has[samples, $2, "outcome=" label("outcome")] = 1
     if (label("outcome") ~ /^(unavailable|unknown|error)$/) count("failed")
     if (label("outcome") ~ /^(refused|throttled)$/) count("refused")
   } else if ($3 ~ /^ashlar_request_latency_seconds_bucket[{]/ && for_keys) {
     count("le=" label("le"))
     if (label("le") != "+Inf") bounds[side[$2], label("le")] = 1
-  } else if ($3 ~ /^ashlar_(shard_revision|coordinator_applied_index)/ && $4 != "NaN") {
+    else has[samples, $2, "latency"] = 1
+  } else if ($3 ~ /^ashlar_(shard_revision|coordinator_applied_index)([{]|$)/) {
+    has[samples, $2, "position"] = any_position[samples] = 1
     group = label("shard")
     groups[group] = 1
     applied[samples, $2, group] = $4 + 0
@@ -58,6 +76,7 @@ $1 == "metric" {
 }
 
 END {
+  if (invalid != "") { print invalid; exit 2 }
   find_soak()
   measure("updated")
   measure("other")
@@ -67,7 +86,7 @@ END {
   if (size["other"]) print_figures("other")
 }
 
-function verdict(    fault, soaked) {
+function verdict(    fault, soaked, idle, warning) {
   if ((fault = health_fault()) != "" || (fault = traffic_fault()) != "") return "revert " fault
   soaked = first ? at[last] - at[first] : 0
   if (first && soaked >= soak) {
@@ -79,7 +98,12 @@ function verdict(    fault, soaked) {
       return sprintf("revert the updated pods have a p90 latency of %.0f ms, the others of %.0f ms", 1000 * p90["updated"], 1000 * p90["other"])
     if (comparable()) return "promote no regression in " soaked " s"
     if (!size["other"] && requests["updated"] >= MIN_REQUESTS) return "promote healthy for " soaked " s; no pod of the old version is left to compare with"
-    return "promote healthy for " soaked " s; too little traffic to compare (under " MIN_REQUESTS " requests on a side), so judged by health alone"
+    idle = is_store(pods[1]) && requests["updated"] < MIN_REQUESTS
+    if (idle && REQUIRE_TRAFFIC)
+      return "hold the updated pods got " requests["updated"] " requests, and CANARY_REQUIRE_TRAFFIC asks for " MIN_REQUESTS
+    if (idle && requests["other"] >= MIN_REQUESTS)
+      warning = ". Warning: the updated pods got " requests["updated"] " requests and the others " requests["other"] "; CANARY_REQUIRE_TRAFFIC=1 holds such a release"
+    return "promote healthy for " soaked " s; too little traffic to compare (under " MIN_REQUESTS " requests on a side), so judged by health alone" warning
   }
   if (at[samples] - at[last] >= limit) {
     if (unready != "") return "revert " unready " is not ready after " limit " s"
@@ -98,9 +122,9 @@ function find_soak(    s, p, pod, complete) {
       pod = pods[p]
       if (state[s, pod] != "ready" || !same_process(s, pod)) first = 0
       if (state[s, pod] == "unready" && side[pod] == "updated") unready = pod
-      if (state[s, pod] == "ready" && scraped[s, pod]) continue
+      if (state[s, pod] == "ready" && missing_series(s, pod) == "") continue
       complete = 0
-      obstacle = obstacle (obstacle == "" ? "" : ", ") describe(pod, state[s, pod])
+      obstacle = obstacle (obstacle == "" ? "" : ", ") describe(s, pod)
     }
     if (complete) { last = s; if (!first) first = s }
   }
@@ -108,8 +132,24 @@ function find_soak(    s, p, pod, complete) {
 
 function same_process(s, pod) { return uid[s, pod] == uid[s - 1, pod] && restarts[s, pod] == restarts[s - 1, pod] }
 
-function describe(pod, what) {
-  if (what == "ready") return "the metrics of " pod " cannot be read"
+function is_store(pod) { return pod !~ /^coordinator-/ }
+
+# The first series that the verdict needs and the pod's page lacks. A store exports its counters from its start, at 0, so
+# a missing counter never means that there is no traffic.
+function missing_series(s, pod,    i) {
+  if (!is_store(pod)) return has[s, pod, "position"] ? "" : "ashlar_coordinator_applied_index"
+  for (i = 1; i <= OUTCOME_COUNT; i++)
+    if (!has[s, pod, "outcome=" OUTCOMES[i]]) return "ashlar_requests_total{outcome=\"" OUTCOMES[i] "\"}"
+  if (!has[s, pod, "latency"]) return "ashlar_request_latency_seconds_bucket"
+  # A spare store has no series of a shard.
+  if (!has[s, pod, "position"] && (has[s, pod, "replica"] || !any_position[s])) return "ashlar_shard_revision"
+  return ""
+}
+
+function describe(s, pod,    what) {
+  what = state[s, pod]
+  if (what == "ready") return "the metrics of " pod (scraped[s, pod] ? " lack " missing_series(s, pod) : " cannot be read")
+  if (what == "unknown") return "kubectl cannot read the state of " pod
   if (what == "outdated") return pod " still runs the old version"
   return pod " is " (what == "unready" ? "not ready" : what ~ /BackOff/ ? "in " what : what)
 }
@@ -118,8 +158,8 @@ function health_fault(    s, p, pod) {
   for (s = 1; s <= samples; s++) {
     for (p = 1; p <= pod_count; p++) {
       pod = pods[p]
-      if (side[pod] != "updated" || state[s, pod] ~ /^(outdated|stopping|missing)$/) continue
-      if (state[s, pod] ~ /BackOff/) return describe(pod, state[s, pod])
+      if (side[pod] != "updated" || state[s, pod] ~ /^(outdated|stopping|missing|unknown)$/) continue
+      if (state[s, pod] ~ /BackOff/) return describe(s, pod)
       if (new_restarts(s, pod)) return pod " has crashed and was restarted"
       if (state[s - 1, pod] == "ready" && uid[s, pod] == uid[s - 1, pod] && (state[s, pod] != "ready" || since[s, pod] != since[s - 1, pod]))
         return pod " has lost its readiness"

@@ -3,6 +3,7 @@
 # The repository has all state, so an interrupted run goes on with a new soak of the step that it finds there.
 
 soak_s=${SOAK:-60}
+update_revision=unknown
 
 auto_release() { # VERSION
   local judged verdict reason figures
@@ -11,6 +12,7 @@ auto_release() { # VERSION
   [[ -n $rollout_file && $folder == "$running" ]] || die "AUTO=1 needs a running environment with a partition: $make switch TO=partitioned comes first"
   [ "$replicas" -ge 2 ] || die "AUTO=1 compares pods, and $service has only one"
   command -v curl > /dev/null || die "AUTO=1 needs curl"
+  reason=$(verdict_on /dev/null) || die "${reason:-awk cannot run bin/canary.awk}; nothing was changed"
   kube -n "$namespace" get statefulset "$service" > /dev/null ||
     die "AUTO=1 watches the pods, and kubectl does not find the StatefulSet $service in the namespace $namespace: set KUBECONFIG"
   again="$make release VERSION=$1 AUTO=1 again, or $make rollback"
@@ -30,7 +32,8 @@ auto_release() { # VERSION
     read -r verdict reason <<< "$judged"
     figures="Partition $partition: $reason."$'\n\n'"${judged#*$'\n'}"
     say "$verdict: $reason"$'\n'"${judged#*$'\n'}"
-    [ "$verdict" != hold ] || die "$service $version stays at partition $partition, neither promoted nor reverted. To continue: $again"
+    [[ $verdict == promote || $verdict == revert ]] ||
+      die "$service $version stays at partition $partition, neither promoted nor reverted. To continue: $again"
     follow_remote
     if [ "$verdict" = revert ]; then
       rollback "$figures" "of $1"
@@ -62,7 +65,7 @@ judge() {
   : > "$scratch/observations"
   while :; do
     sample $((SECONDS - began)) >> "$scratch/observations"
-    judged=$(LC_ALL=C awk -v soak="$soak_s" -v limit="$wait_s" -f "$bin/canary.awk" "$scratch/observations")
+    judged=$(verdict_on "$scratch/observations") && [ -n "$judged" ] || judged=$'hold awk has failed to give a verdict\n'
     [[ $judged == 'wait '* ]] || break
     judged=${judged%%$'\n'*}
     [ "$judged" = "$shown" ] || say "${judged#wait }"
@@ -72,20 +75,41 @@ judge() {
   stop_forwards
 }
 
+verdict_on() { LC_ALL=C awk -v soak="$soak_s" -v limit="$wait_s" -f "$bin/canary.awk" "$1"; } # OBSERVATIONS
+
+# Sets `update_revision` to the revision that pods of this release have, or to `none` while the StatefulSet has another
+# version. The image of a pod cannot tell that, because admission webhooks rewrite it.
+read_update_revision() {
+  local fields generation observed revision reference stated
+  local own=".spec.template.spec.containers[?(@.name==\"$service\")]"
+  fields=$(kube -n "$namespace" get statefulset "$service" --request-timeout=10s -o "jsonpath={.metadata.generation}|\
+{.status.observedGeneration}|{.status.updateRevision}|{$own.image}|{$own.env[?(@.name==\"ASHLAR_VERSION\")].value}") || return 0
+  IFS='|' read -r generation observed revision reference stated <<< "$fields"
+  [[ -n $revision && $generation == "$observed" ]] || return 0
+  # Some webhooks also replace the tag in the template by a digest. ASHLAR_VERSION has the image as it was committed.
+  if [[ ${reference%@*} == *:"$version" || ($reference == *@* && $stated == *:"$version") ]]; then
+    update_revision=$revision
+  else
+    update_revision=none
+  fi
+}
+
 sample() { # SECONDS
-  local pods ordinal pod uid deleted reference ready since restarts waiting side pod_state
+  local pods ordinal pod uid deleted revision ready since restarts waiting side pod_state
   local own="[?(@.name==\"$service\")]" condition='.status.conditions[?(@.type=="Ready")]'
+  read_update_revision
   pods=$(kube -n "$namespace" get pods -l "app.kubernetes.io/name=$service" --request-timeout=10s -o "jsonpath={range .items[*]}\
-{.metadata.name}|{.metadata.uid}|{.metadata.deletionTimestamp}|{.spec.containers$own.image}|{$condition.status}|\
-{$condition.lastTransitionTime}|{.status.containerStatuses$own.restartCount}|{.status.containerStatuses$own.state.waiting.reason}{\"\\n\"}{end}") || pods=''
+{.metadata.name}|{.metadata.uid}|{.metadata.deletionTimestamp}|{.metadata.labels.controller-revision-hash}|{$condition.status}|\
+{$condition.lastTransitionTime}|{.status.containerStatuses$own.restartCount}|{.status.containerStatuses$own.state.waiting.reason}{\"\\n\"}{end}") || pods=unknown
   echo "sample $1"
   for ((ordinal = 0; ordinal < replicas; ordinal++)); do
     pod=$service-$ordinal side=updated
     [ "$ordinal" -ge "$partition" ] || side=other
-    IFS='|' read -r _ uid deleted reference ready since restarts waiting <<< "$(grep "^$pod|" <<< "$pods")"
-    if [ -z "$uid" ]; then pod_state=missing
+    IFS='|' read -r _ uid deleted revision ready since restarts waiting <<< "$(grep "^$pod|" <<< "$pods")"
+    if [[ $pods == unknown || $update_revision == unknown ]]; then pod_state=unknown
+    elif [ -z "$uid" ]; then pod_state=missing
     elif [ -n "$deleted" ]; then pod_state=stopping
-    elif [ $side = updated ] && [[ $reference != *:"$version" ]]; then pod_state=outdated
+    elif [ $side = updated ] && [ "$revision" != "$update_revision" ]; then pod_state=outdated
     elif [[ $waiting == *BackOff ]]; then pod_state=$waiting
     elif [ "$ready" = True ]; then pod_state=ready
     else pod_state=unready
@@ -108,12 +132,17 @@ metrics_of() { # POD
     if [ -n "$port" ] || ! kill -0 "$(< "$forward.pid")" 2> /dev/null; then break; fi
     sleep 0.2
   done
-  if [ -n "$port" ] && curl -fs -m 10 --noproxy 127.0.0.1 -H 'Accept: text/plain' -o "$scratch/metrics" "http://127.0.0.1:$port/q/metrics"; then
-    sed -En "s/^ashlar_(requests_total|request_latency_seconds_bucket|shard_revision|coordinator_applied_index)[{ ]/metric $1 &/p" "$scratch/metrics"
-    echo "metric $1 up 1"
+  if [ -n "$port" ] && curl -fs -m 10 --noproxy 127.0.0.1 -H 'Accept: text/plain' -o "$scratch/metrics" "http://127.0.0.1:$port/q/metrics" &&
+    series_of "$1" "$scratch/metrics" > "$scratch/series"; then
+    cat "$scratch/series"
   else
     stop_forwards "$1"
   fi
+}
+
+series_of() { # POD PAGE: the lines of a metrics page that canary.awk reads
+  sed -En "s/^ashlar_(requests_total|request_latency_seconds_bucket|shard_[a-z]+|coordinator_applied_index)[{ ]/metric $1 &/p" "$2" &&
+    echo "metric $1 up 1"
 }
 
 stop_forwards() { # [POD]

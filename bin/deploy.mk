@@ -66,9 +66,14 @@ ENGINE ?= $(if $(shell command -v docker),docker,podman)
 kind-images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
 	$(if $(NATIVE),JAVA_HOME="$(JDK)" bin/native images $(NATIVE_ARGS),$(MVN) -q -DskipTests -Dquick package -pl $(SERVICES) -am) \
 	  $(subst .push=,.build=,$(IMAGE_ARGS)) -Dquarkus.jib.platforms=$(OWN_PLATFORM) -Dquarkus.jib.docker-executable-name=$(ENGINE)
-	mkdir -p target && for service in store coordinator; do rm -f target/kind-image.tar && \
-	  $(ENGINE) save -o target/kind-image.tar $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) && \
+	mkdir -p target && for service in store coordinator; do \
+	  $(ENGINE) save $(REGISTRY)/$(IMAGE_PREFIX)$$service:$(TAG) > target/kind-image.tar && \
 	  $(KIND) load image-archive target/kind-image.tar || exit; done
+
+# `make demo` runs this before it builds.
+.PHONY: demo-prerequisites
+demo-prerequisites:
+	@services/tests/e2e/prerequisites
 
 CHART := target/dist/ashlar-chart-$(REVISION).tgz
 

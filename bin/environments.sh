@@ -98,7 +98,8 @@ refuse_other_installation() { # FROM TO
   for each in coordinator store; do
     installation "$1/$each" > "$scratch/from" || die "$1/$each does not render; nothing was changed"
     installation "$2/$each" > "$scratch/to" || die "$2/$each does not render; nothing was changed"
-    differences+=$(diff -U 2 -L "$1/$each" -L "$2/$each" "$scratch/from" "$scratch/to" || true)$'\n'
+    differences+=$(diff -U 2 -L "$1/$each" -L "$2/$each" "$scratch/from" "$scratch/to" || [ $? = 1 ])$'\n' ||
+      die "diff has failed, so $1 and $2 cannot be compared; nothing was changed"
   done
   [ -n "${differences//$'\n'/}" ] || return 0
   printf %s "$differences" >&2

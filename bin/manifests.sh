@@ -6,7 +6,7 @@
 # KEY and PATTERN are extended regular expressions. PATTERN selects among the values of KEY. KEY `-` is a list's entry.
 
 # shellcheck disable=SC2034 # for the scripts that source this file
-NUMBER='^[0-9]+$'
+NUMBER='^(0|[1-9][0-9]*)$' # YAML reads 010 as 8
 
 # The PATTERN for the image of a service, beside those of sidecars.
 image_of() { echo "$1([:@]|\$)"; } # SERVICE

@@ -1,6 +1,7 @@
 # One push of version.yaml: the stores restart one after the other, highest ordinal first, and no request fails.
 client_up
-old=$(current_version store) new=$old-next
+old=$(current_version store)
+next_version
 retag ashlar/store "$old" "$new"
 load_start rolling
 look_for "store-2, store-1 and store-0 get the new version in turn, each only when the other two serve."

@@ -229,7 +229,7 @@ timeline() {
       step = int((to - from) / 120) + 1
       for (t = from; t <= to; t += step) {
         low = n[t]; for (i = t; i < t + step && i <= to; i++) if (n[i] < low) low = n[i]
-        printf "%s", low == 0 ? "_" : bar[int((low * 7.99) / best) + 1]
+        printf "%s", (low == 0 ? "_" : bar[int((low * 7.99) / best) + 1])
       }
       printf " (best second %d%s)\n", best, (step > 1 ? ", a bar is the worst of " step " seconds" : "")
     }'

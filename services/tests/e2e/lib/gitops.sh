@@ -37,6 +37,7 @@ deploy_up() {
   set_version coordinator "$built_version"
   follow "$ENVIRONMENT"
   without_tokens
+  [ -z "${on_kind:-}" ] || without_policies
   push "Deploy $(git rev-parse --short HEAD)" || die "nothing to push to $GIT_PUSH_URL"
   deploy_began=$(now_ms)
   k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
@@ -96,6 +97,16 @@ set_version() {
 
 current_version() {
   sed -n "s|.*image: ashlar/$1:||p" "$(deployed)/gitops/$stated/$1/version.yaml"
+}
+
+# Sets `new` to a tag that this run has not used: the next patch version. In a registry that outlasts the run it gets a
+# suffix, so that it never takes the tag of a real release.
+versions_made=0
+next_version() {
+  local plain=${built_version%%-*}
+  versions_made=$((versions_made + 1))
+  new=${plain%.*}.$((${plain##*.} + versions_made))
+  [ -n "$own_cluster${on_kind:-}" ] || new+=-drill
 }
 
 # set_partition SERVICE N: pods with ordinal N and above are updated; in the deployed repository, not yet committed

@@ -59,7 +59,7 @@ drill_begin() {
     printf '## %s\n\n' "$drill"
     sed -n '/^[^#]/q;/^# shellcheck/d;s/^# \{0,1\}//p' "services/tests/e2e/drills/$drill.sh"
     printf '\n*%s, commit %s, Kubernetes %s, environment %s, %s images, load average of the machine %s*\n\n' "$(date -u '+%Y-%m-%d %H:%M')" \
-      "$(git rev-parse --short HEAD)" "$kubernetes_version" "$ENVIRONMENT" "$image_mode" "$(cut -d' ' -f1 /proc/loadavg)"
+      "$(git rev-parse --short HEAD)" "$kubernetes_version" "$ENVIRONMENT" "$image_mode" "$(cut -d' ' -f1 /proc/loadavg 2> /dev/null || echo unknown)"
   } > "$work/report.$drill"
 }
 

@@ -51,10 +51,10 @@ forward_coordinator() {
 }
 
 present() {
-  local line frame=() next=() drawn=0 height=9 printed=''
+  local line frame=() next=() drawn=0 height=10 printed=''
   trap '' INT
   [ -z "${DEMO_TERMINAL:-}" ] || height=$(($(stty size < /dev/tty | cut -d ' ' -f 1) - 18)) # the rest is for a diff
-  [ $height -ge 9 ] || height=9
+  [ $height -ge 10 ] || height=10
   while IFS= read -r line && [ "$line" != "$END" ]; do
     case $line in
       "$FRAME---") print_changes; frame=(${next[@]+"${next[@]}"}) next=(); erase; draw ;;
@@ -80,7 +80,7 @@ draw() {
 }
 
 print_changes() {
-  local row rows='' process='^((store|coordinator)-[0-9]+) +([^ ]+) +([a-z]+( [a-z]+)*)'
+  local row rows='' process='^((store|coordinator)-[0-9]+)  +([^ ]+) +([a-z]+( [a-z]+)*)'
   [ -z "${DEMO_TERMINAL:-}" ] || return 0
   for row in "${next[@]}"; do
     [[ $row =~ $process ]] || continue

@@ -7,11 +7,9 @@ argocd_manifests=https://raw.githubusercontent.com/argoproj/argo-cd/v3.6.6/manif
 
 # A new kind cluster, with a kubeconfig of its own.
 kind_up() {
-  local program
+  on_kind=1
   ENGINE=${ENGINE:-$(command -v docker > /dev/null && echo docker || echo podman)}
-  for program in "$ENGINE" kind kubectl; do
-    command -v "$program" > /dev/null || die "the demo needs Docker or Podman, kind and kubectl; $program is not installed (docs/demo.md)"
-  done
+  [ "${ENGINE##*/}" != podman ] || export KIND_EXPERIMENTAL_PROVIDER=podman
   export KUBECONFIG=$work/kubeconfig KIND_CLUSTER_NAME=ashlar-demo
   REGISTRY=registry.example # only a name: the nodes get the images from kind
   if grep -qx $KIND_CLUSTER_NAME <<< "$(kind get clusters 2> /dev/null)"; then
@@ -21,6 +19,7 @@ kind_up() {
   kind create cluster --name $KIND_CLUSTER_NAME --config docs/operations/kind.yaml --wait 5m
   k create namespace argocd > /dev/null
   ka apply --server-side -f $argocd_manifests > /dev/null
+  ka delete networkpolicies --all > /dev/null # see without_policies
   make -s kind-images ENGINE="$ENGINE" REGISTRY=$REGISTRY TAG="$built_version" NATIVE="${NATIVE:-}"
   ka rollout status deployment/argocd-repo-server --timeout=10m
   ka rollout status statefulset/argocd-application-controller --timeout=10m
@@ -31,14 +30,19 @@ kind_up() {
   retag() { kind_retag "$@"; }
 }
 
+# kind checks each new connection of a pod with a NetworkPolicy in user space, which can stall for a minute (kind#4222).
+without_policies() {
+  local service
+  for service in coordinator store; do echo '# No NetworkPolicy on kind.' > "$(deployed)/gitops/base/$service/network.yaml"; done
+}
+
 kind_retag() { # IMAGE FROM TO [VARIABLE=VALUE]
   local container
   container=$("$ENGINE" create "$REGISTRY/$1:$2")
   "$ENGINE" commit ${4:+--change "ENV $4"} "$container" "$REGISTRY/$1:$3" > /dev/null
   "$ENGINE" rm "$container" > /dev/null
   echo "$REGISTRY/$1:$3" >> "$work/images"
-  rm -f "$work/image.tar"
-  "$ENGINE" save -o "$work/image.tar" "$REGISTRY/$1:$3"
+  "$ENGINE" save "$REGISTRY/$1:$3" > "$work/image.tar" # not -o: Docker from snap has its own /tmp
   kind load image-archive --name "$KIND_CLUSTER_NAME" "$work/image.tar"
 }
 

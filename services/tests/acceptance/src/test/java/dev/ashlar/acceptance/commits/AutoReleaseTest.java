@@ -7,6 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,20 +16,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 class AutoReleaseTest {
     private static final String CURRENT = "gitops/overlays/current/store";
     private static final String KUBECTL = """
+            version=$(sed -n 's/.*image: .*://p' gitops/overlays/rolling/store/version.yaml)
+            partition=$(sed -n 's/ *partition: //p' gitops/environments/partitioned/store/rollout.yaml)
+            image=ashlar/store:$version stated='' revision=new waiting=''
             case $* in
+              *'get statefulset'*updateRevision*) . ../meanwhile; echo "2|2|new|$image|$stated" ;;
               *'get statefulset'*) ;;
               *port-forward*) echo 'Forwarding from 127.0.0.1:1 -> 9000'; exec sleep 60 ;;
-              *'get pods'*uid*)
-                version=$(sed -n 's/.*image: .*://p' gitops/overlays/rolling/store/version.yaml)
-                partition=$(sed -n 's/ *partition: //p' gitops/environments/partitioned/store/rollout.yaml)
-                ready=True waiting=''
+              *'get pods'*controller-revision-hash*)
                 . ../meanwhile
-                for i in 0 1 2; do echo "store-$i|uid||ashlar/store:$version|$ready|then|0|$waiting"; done ;;
+                for i in 0 1 2; do echo "store-$i|uid||$revision|True|then|0|$waiting"; done ;;
               *) exit 1 ;;
             esac
             """;
+    private static final String IDLE_PAGE = """
+            ashlar_requests_total{kind="get",outcome="ok"} 0.0
+            ashlar_requests_total{kind="get",outcome="refused"} 0.0
+            ashlar_requests_total{kind="get",outcome="unavailable"} 0.0
+            ashlar_requests_total{kind="get",outcome="unknown"} 0.0
+            ashlar_requests_total{kind="get",outcome="error"} 0.0
+            ashlar_request_latency_seconds_bucket{kind="get",le="+Inf"} 0.0
+            ashlar_shard_revision{shard="0"} 1.0
+            """;
     private static final String RELEASE = """
-            curl() { [[ $* == */q/metrics ]] && : > "${*: -2:1}"; }; export -f curl
+            curl() { [[ $* == */q/metrics ]] && cp ../page "${*: -2:1}"; }; export -f curl
             KUBECTL='sh ../kubectl' WAIT=8 SOAK=1 AUTO=1 bin/rollout release 2.0.0""";
 
     @TempDir
@@ -40,12 +52,13 @@ class AutoReleaseTest {
         installation = Installation.create(directory);
         installation.run("bin/rollout switch partitioned");
         Files.writeString(directory.resolve("kubectl"), KUBECTL);
+        Files.writeString(directory.resolve("page"), IDLE_PAGE);
         meanwhile("");
     }
 
     @Test
     void heldReleaseIsResumedFollowsOtherPushesAndIsJudgedOnce() throws Exception {
-        meanwhile("[ $partition != 0 ] || version=old");
+        meanwhile("[ $partition != 0 ] || revision=old");
         assertThat(installation.run(RELEASE + "; [ $? = 1 ]")).contains("stays at partition 0, neither promoted nor");
 
         pushMeanwhile("date > notes");
@@ -79,6 +92,32 @@ class AutoReleaseTest {
                 .contains("Roll store back to", "Partition 1: store-1 is in CrashLoopBackOff.", "updated   0/2");
     }
 
+    @ParameterizedTest
+    @CsvSource({"original-awk, image=$image@sha256:00", "mawk, stated=$image image=ashlar/store@sha256:00"})
+    void crashingCanaryIsRevertedWhereImagesArePinnedByDigest(String awk, String webhook) throws Exception {
+        meanwhile(webhook + " waiting=CrashLoopBackOff");
+
+        String said =
+                installation.run("PATH='" + Programs.pathWithAwk(directory, awk) + "'; " + RELEASE + "; [ $? = 1 ]");
+
+        assertThat(said).contains("was reverted: store-2 is in CrashLoopBackOff");
+    }
+
+    @Test
+    void missingEvidenceHoldsTheRelease() throws Exception {
+        String held = RELEASE.replace("WAIT=8", "WAIT=1") + "; [ $? = 1 ]";
+
+        assertThat(installation.run(
+                        "awk() { [[ $* == */observations ]] || command awk \"$@\"; }; export -f awk; " + held))
+                .contains("hold: awk has failed");
+        Files.writeString(directory.resolve("page"), "");
+        assertThat(installation.run(held)).contains("the metrics of store-2 lack ashlar_requests_total");
+        meanwhile("image=ashlar/store:old");
+        assertThat(installation.run(held)).contains("store-2 still runs the old version");
+
+        assertThat(subjects(1)).containsExactly("Release store 2.0.0, canary store-2");
+    }
+
     @Test
     void verdictIsNotAppliedToAReleaseThatSomebodyHasChanged() throws Exception {
         pushMeanwhile("echo '# mine' >> gitops/overlays/rolling/store/version.yaml");
@@ -102,6 +141,8 @@ class AutoReleaseTest {
     @Test
     void releaseThatCannotBeJudgedIsRefusedBeforeItsCommit() throws Exception {
         assertThat(installation.refused(RELEASE.replace("SOAK=1", "SOAK=1m"))).contains("SOAK is a number");
+        assertThat(installation.refused("export CANARY_FAILED_MAX=5%; " + RELEASE))
+                .contains("CANARY_FAILED_MAX is a number from 0 to 1, not '5%'");
         assertThat(installation.refused(RELEASE.replace("AUTO=1", "AUTO=yes"))).contains("AUTO is 1 or 0");
         assertThat(installation.refused(RELEASE.replace("WAIT=8", "WAIT=0"))).contains("leave out WAIT=0");
         assertThat(installation.refused(RELEASE.replace("sh ../kubectl", "false")))

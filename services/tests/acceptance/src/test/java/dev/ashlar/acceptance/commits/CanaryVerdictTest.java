@@ -2,25 +2,82 @@ package dev.ashlar.acceptance.commits;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.ashlar.acceptance.commits.Programs.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The verdict of bin/canary.awk on three stores, sampled every 10 s, with a soak of 60 s and a limit of 200 s. */
+@ParameterizedClass
+@ValueSource(strings = {"awk", "original-awk", "mawk"})
 class CanaryVerdictTest {
     private static final String GOOD = "promote no regression in 60 s";
     private static final String BY_HEALTH = "promote healthy for 60 s; too little traffic to compare";
 
     @TempDir
     Path directory;
+
+    @Parameter
+    String awk;
+
+    @BeforeEach
+    void installed() throws Exception {
+        Programs.require(awk);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> missingEvidence() {
+        String lacks = "hold after 200 s, the metrics of store-2 lack ";
+        return Stream.of(
+                row("no known series", 200, p -> p.canaryRenames("ashlar_"), lacks + "ashlar_requests_total"),
+                row("a renamed counter", 200, p -> p.canaryRenames("requests_total"), lacks + "ashlar_requests_total"),
+                row("a renamed label", 200, p -> p.canaryRenames("outcome"), lacks + "ashlar_requests_total"),
+                row(
+                        "a renamed outcome",
+                        200,
+                        p -> p.canaryRenames("error"),
+                        lacks + "ashlar_requests_total{outcome=\"error\"}"),
+                row("a renamed histogram", 200, p -> p.canaryRenames("latency"), lacks + "ashlar_request_latency"),
+                row("a renamed revision", 200, p -> p.canaryRenames("revision"), lacks + "ashlar_shard_revision"),
+                row("a spare store has no shard", 60, p -> p.canaryRenames("shard_"), GOOD),
+                row(
+                        "no store has a shard",
+                        200,
+                        p -> p.renamed = "shard_",
+                        "hold after 200 s, the metrics of store-0 lack"),
+                row("kubectl fails", 200, p -> p.state = "unknown", "hold after 200 s, kubectl cannot read"),
+                row("kubectl fails once", 90, p -> p.canaryIs("unknown", 20, 30), GOOD));
+    }
+
+    @Test
+    void aCanaryWithoutTrafficGetsAWarningOrIsHeld() throws Exception {
+        Consumer<Pod> idle = p -> p.ok = p.canary ? 0 : 100;
+
+        assertThat(judge(60, idle).getFirst()).contains("Warning: the updated pods got 0 requests and the others 1200");
+        assertThat(judge(60, p -> p.ok = 0).getFirst()).doesNotContain("Warning");
+        assertThat(judge(60, idle, "CANARY_REQUIRE_TRAFFIC=1").getFirst()).startsWith("hold the updated pods got 0");
+        assertThat(judge(60, p -> {}, "CANARY_REQUIRE_TRAFFIC=1").getFirst()).isEqualTo(GOOD);
+    }
+
+    @Test
+    void thresholdsAreDecimalNumbersFromTheEnvironment() throws Exception {
+        assertThat(judge(60, p -> p.failed = p.canary ? 2 : 0, "CANARY_FAILED_MARGIN=0.03")
+                        .getFirst())
+                .isEqualTo(GOOD);
+        assertThat(judge(60, p -> {}, "CANARY_MIN_REQUESTS=0700").getFirst()).contains("under 700 requests");
+    }
 
     @TestFactory
     Stream<DynamicTest> health() {
@@ -178,7 +235,7 @@ class CanaryVerdictTest {
                 name, () -> assertThat(judge(until, behaviour).getFirst()).startsWith(verdict));
     }
 
-    private List<String> judge(int until, Consumer<Pod> behaviour) throws Exception {
+    private List<String> judge(int until, Consumer<Pod> behaviour, String... settings) throws Exception {
         StringBuilder observations = new StringBuilder();
         for (int at = 0; at <= until; at += 10) {
             observations.append("sample ").append(at).append('\n');
@@ -189,20 +246,10 @@ class CanaryVerdictTest {
             }
         }
         Path file = Files.writeString(directory.resolve("observations"), observations);
-        return Programs.ok(
-                        ROOT,
-                        "env",
-                        "LC_ALL=C",
-                        "awk",
-                        "-v",
-                        "soak=60",
-                        "-v",
-                        "limit=200",
-                        "-f",
-                        "bin/canary.awk",
-                        file.toString())
-                .lines()
-                .toList();
+        List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C"));
+        command.addAll(List.of(settings));
+        command.addAll(List.of(awk, "-v", "soak=60", "-v", "limit=200", "-f", "bin/canary.awk", file.toString()));
+        return Programs.ok(ROOT, command.toArray(String[]::new)).lines().toList();
     }
 
     /** A pod in one sample. The numbers of requests are those of every 10 s, also before the step. */
@@ -221,6 +268,7 @@ class CanaryVerdictTest {
         int refusedLocks;
         String bucket = "0.01";
         int revision;
+        String renamed = "nothing";
 
         Pod(int ordinal, int at) {
             this.ordinal = ordinal;
@@ -231,6 +279,10 @@ class CanaryVerdictTest {
 
         void canaryIs(String what, int from, int to) {
             state = canary && at >= from && at < to ? what : state;
+        }
+
+        void canaryRenames(String word) {
+            renamed = canary ? word : renamed;
         }
 
         void otherIs(String what, int from, int to) {
@@ -266,6 +318,8 @@ class CanaryVerdictTest {
             StringBuilder lines = new StringBuilder(pod)
                     .append(counter("requests_total{api=\"http\",kind=\"put\",outcome=\"ok\"}", ok))
                     .append(counter("requests_total{kind=\"get\",outcome=\"unavailable\"}", failed))
+                    .append(counter("requests_total{kind=\"get\",outcome=\"unknown\"}", 0))
+                    .append(counter("requests_total{kind=\"get\",outcome=\"error\"}", 0))
                     .append(counter("requests_total{kind=\"put\",outcome=\"refused\"}", refused))
                     .append(counter("requests_total{kind=\"lock\",outcome=\"refused\"}", refusedLocks))
                     .append("metric store-%d ashlar_shard_revision{shard=\"0\"} %d.0\n".formatted(ordinal, revision));
@@ -274,7 +328,7 @@ class CanaryVerdictTest {
                 int within = bounds.indexOf(bound) >= bounds.indexOf(bucket) ? ok : 0;
                 lines.append(counter("request_latency_seconds_bucket{kind=\"put\",le=\"" + bound + "\"}", within));
             }
-            return lines.toString();
+            return lines.toString().replace(renamed, "new" + renamed);
         }
 
         private String counter(String series, int each) {

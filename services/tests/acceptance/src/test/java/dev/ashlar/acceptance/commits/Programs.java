@@ -48,7 +48,9 @@ public final class Programs {
     static Process start(Path where, Map<String, String> environment, String... command) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(List.of(command)).directory(where.toFile()).redirectErrorStream(true);
-        builder.environment().keySet().removeIf(name -> name.startsWith("ASHLAR_") || INHERITED.contains(name));
+        builder.environment()
+                .keySet()
+                .removeIf(name -> name.startsWith("ASHLAR_") || name.startsWith("CANARY_") || INHERITED.contains(name));
         builder.environment().putAll(environment);
         Process process = builder.start();
         process.getOutputStream().close();
@@ -61,6 +63,14 @@ public final class Programs {
             System.err.println("SKIPPED: no " + program + " on the PATH");
             Assumptions.abort("no " + program);
         }
+    }
+
+    /** A PATH on which {@code awk} is the named implementation. That of macOS derives from {@code original-awk}. */
+    static String pathWithAwk(Path directory, String awk) throws Exception {
+        require(awk);
+        Path folder = Files.createDirectory(directory.resolve(awk));
+        ok(folder, "sh", "-c", "ln -s \"$(command -v \"$0\")\" awk", awk);
+        return folder + ":" + System.getenv("PATH");
     }
 
     static void identify(Path repository) throws Exception {

@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.commits.Programs.Ended;
 
@@ -146,11 +148,13 @@ class RolloutCommandsTest {
         assertThat(overlay()).contains("partition: 2");
     }
 
-    @Test
-    void promoteWaitsForThePodsOfTheStepBefore() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"awk", "original-awk", "mawk"})
+    void promoteWaitsForThePodsOfTheStepBefore(String awk) throws Exception {
         rollout("release", "2.0.0");
         Map<String, String> environment =
-                Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString());
+                Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString(), "PATH", Programs.pathWithAwk(directory, awk));
+        assertThat(run(clone, environment, rolloutCommand("promote")).text()).contains("cannot read the pods");
         Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||False|CrashLoopBackOff\n");
 
         Ended ended = run(clone, environment, rolloutCommand("promote"));
@@ -160,6 +164,64 @@ class RolloutCommandsTest {
         Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||True|\n");
         assertThat(run(clone, environment, rolloutCommand("promote")).text()).contains("done: store 2.0.0");
         assertThat(overlay()).contains("partition: 1");
+    }
+
+    @Test
+    void aLaterPushEndsTheWaitWellUnlessItChangesTheRollout() throws Exception {
+        Map<String, String> environment =
+                Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString());
+        Files.writeString(directory.resolve("pods"), "");
+
+        colleagueEditsAfterNextPush("notes");
+        Ended unrelated = run(clone, environment, rolloutCommand("release", "2.0.0"));
+        assertThat(unrelated.code()).as(unrelated.text()).isZero();
+        ok(clone, "git", "pull", "-q", "--ff-only", "origin", "main");
+        assertThat(clone.resolve("notes")).exists();
+
+        colleagueEditsAfterNextPush("gitops/overlays/rolling/store/version.yaml");
+        Ended changed = run(clone, environment, rolloutCommand("promote"));
+        assertThat(changed.code()).isEqualTo(1);
+        assertThat(changed.text()).contains("a later commit has changed gitops/overlays/rolling/store/version.yaml");
+    }
+
+    private void colleagueEditsAfterNextPush(String file) throws IOException {
+        hook("post-receive", """
+                rm "$0"; unset GIT_DIR; other=$(mktemp -d ../other.XXXXXX)
+                git clone -q . "$other" && cd "$other" && echo '# mine' >> %s && git add -A &&
+                  git -c user.name=other -c user.email=other@localhost commit -q -m Meanwhile && git push -q origin main
+                """.formatted(file));
+    }
+
+    private void hook(String name, String commands) throws IOException {
+        Path hook = Files.writeString(directory.resolve("origin.git/hooks/" + name), "#!/bin/sh\n" + commands);
+        assertThat(hook.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void aProtectedBranchGetsTheCommandForAPullRequest() throws Exception {
+        hook("update", "[ $1 != refs/heads/main ]");
+
+        Ended ended = run(clone, Map.of("WAIT", "0"), rolloutCommand("release", "2.0.0"));
+
+        assertThat(ended.text()).contains("main is protected", "pull request");
+        String push = ended.text()
+                .lines()
+                .filter(line -> line.startsWith("  git push"))
+                .findFirst()
+                .orElseThrow();
+        ok(clone, "sh", "-c", push);
+        assertThat(ok(clone, "git", "log", "-1", "--format=%s", "--remotes=origin/rollout-*"))
+                .startsWith("Release store 2.0.0");
+    }
+
+    @Test
+    void numbersAreDecimal() throws Exception {
+        rollout("scale", "010");
+
+        assertThat(overlay()).contains("replicas: 10");
+        assertThat(run(clone, Map.of("WAIT", "10m"), rolloutCommand("scale", "3"))
+                        .text())
+                .contains("WAIT is a number");
     }
 
     @Test
@@ -270,9 +332,7 @@ class RolloutCommandsTest {
         rollout("rollback");
         assertThat(ok(clone, "git", "status", "--porcelain")).isEqualTo(before);
         // If the server rejects the push, the command removes its own commit and keeps everything else.
-        Path hook = directory.resolve("origin.git/hooks/update");
-        Files.writeString(hook, "#!/bin/sh\nexit 1\n");
-        assertThat(hook.toFile().setExecutable(true)).isTrue();
+        hook("update", "exit 1");
         refused("the commit is taken back", "release", "3.0.0");
         assertThat(ok(clone, "git", "status", "--porcelain")).isEqualTo(before);
         assertThat(overlay()).doesNotContain("3.0.0");
@@ -319,7 +379,7 @@ class RolloutCommandsTest {
                 cd '%s'
                 case "$*" in
                 *'get pods'*) cat pods 2> /dev/null ;;
-                *jsonpath*) printf 'Synced|%%s|%%s|Succeeded|' "$(cat health)" "$(git -C clone rev-parse HEAD)" ;;
+                *jsonpath*) printf 'Synced|%%s|%%s|Succeeded|' "$(cat health)" "$(git -C origin.git rev-parse main)" ;;
                 *) echo there ;;
                 esac
                 """.formatted(directory));
