@@ -17,6 +17,7 @@ import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.commits.CanaryPages;
 import dev.ashlar.acceptance.etcd.EtcdLoad;
 import dev.ashlar.acceptance.etcd.Secrets;
 import dev.ashlar.acceptance.history.Call;
@@ -130,6 +131,7 @@ class LastReleaseTest {
                 mixed.roll(current, LastReleaseTest::stopSafely, () -> {
                     eachVersionLeads.run();
                     mixed.checkFinalizeIsRefusedBy(current);
+                    CanaryPages.check(cluster, token);
                 });
                 mixed.roll(old, ServerProcess::kill, eachVersionLeads);
                 mixed.roll(current, ServerProcess::kill, eachVersionLeads);
