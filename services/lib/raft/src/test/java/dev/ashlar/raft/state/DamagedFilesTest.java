@@ -51,9 +51,11 @@ class DamagedFilesTest {
             StateFixture.turn(from, 2, "b=2");
             StateFixture.turn(to, 1, "a=1");
             StateView view = to.openView();
-            assertThat(to.checksum(view, bytes -> {}).appliedIndex()).isEqualTo(1);
+            assertThat(to.database().checksum(view, bytes -> {}, key -> {}).appliedIndex())
+                    .isEqualTo(1);
             to.install(from.snapshot().directory());
-            assertThatThrownBy(() -> to.checksum(view, bytes -> {})).hasMessageContaining("closed or replaced");
+            assertThatThrownBy(() -> to.database().checksum(view, bytes -> {}, key -> {}))
+                    .hasMessageContaining("closed or replaced");
             view.close();
             assertThat(to.checksum()).isEqualTo(from.checksum());
         }
@@ -67,7 +69,8 @@ class DamagedFilesTest {
             StateChecksum then = register.checksum();
             try (StateView view = register.openView()) {
                 StateFixture.turn(register, 2, "a=2");
-                assertThat(register.checksum(view, bytes -> {})).isEqualTo(then);
+                assertThat(register.database().checksum(view, bytes -> {}, key -> {}))
+                        .isEqualTo(then);
             }
             assertThat(register.checksum()).isNotEqualTo(then);
         }
