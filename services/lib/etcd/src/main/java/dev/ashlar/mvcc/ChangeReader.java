@@ -71,7 +71,7 @@ final class ChangeReader {
                     bytes[0] += value.length + Changes.EVENT_OVERHEAD_BYTES;
                     boolean fits = (found.isEmpty() || bytes[0] <= query.bytesMax())
                             && (query.change() == 0 || revision == query.revision());
-                    found.add(new Row(revision, place.getInt(), fits ? KeyChange.parseFrom(value) : null));
+                    found.add(new Row(revision, place.getInt(), fits ? Versions.parseChange(value) : null));
                     return fits;
                 });
         return found;

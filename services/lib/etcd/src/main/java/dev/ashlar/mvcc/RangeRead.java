@@ -10,7 +10,6 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 
-import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeRequest.SortOrder;
@@ -82,17 +81,16 @@ final class RangeRead {
     }
 
     private RangeResponse.Builder add(List<Versions.Found> keys, RangeResponse.Builder answer) throws IOException {
-        if (!request.getKeysOnly()) {
-            long bytes = 0;
-            for (Versions.Found one : keys) {
-                bytes += one.version().getBytes();
-            }
-            budget.expect(bytes, keys.size());
+        if (request.getKeysOnly()) {
+            keys.forEach(one -> answer.addKvs(Versions.keyValue(one.key(), one.version())));
+            return answer;
         }
+        long bytes = 0;
         for (Versions.Found one : keys) {
-            answer.addKvs(answered(one));
+            bytes += one.version().getBytes();
         }
-        return answer;
+        budget.expect(bytes, keys.size());
+        return answer.addAllKvs(versions.values(keys));
     }
 
     private RangeResponse.Builder run() throws IOException {
@@ -131,12 +129,6 @@ final class RangeRead {
         } else {
             versions.newestIn(range, take);
         }
-    }
-
-    private KeyValue answered(Versions.Found one) throws IOException {
-        return request.getKeysOnly()
-                ? Versions.keyValue(one.key(), one.version()).build()
-                : versions.value(one.key(), one.version());
     }
 
     private long limit() {

@@ -3,6 +3,7 @@ package dev.ashlar.mvcc;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -54,9 +55,18 @@ public final class Versions {
 
     /** Parses a row, which must not be changed afterwards: the version's value is a part of it, not a copy. */
     public static KeyVersion version(byte[] row) throws InvalidProtocolBufferException {
+        return KeyVersion.parser().parseFrom(aliasing(row));
+    }
+
+    /** As {@link #version}, for the row of a change. */
+    static KeyChange parseChange(byte[] row) throws InvalidProtocolBufferException {
+        return KeyChange.parser().parseFrom(aliasing(row));
+    }
+
+    private static CodedInputStream aliasing(byte[] row) {
         CodedInputStream in = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
         in.enableAliasing(true);
-        return KeyVersion.parser().parseFrom(in);
+        return in;
     }
 
     /** A version without the copy of its value. */
@@ -84,6 +94,18 @@ public final class Versions {
         KeyValue value = read(key, version).orElseThrow(() -> missing(version));
         budget.bytes(value.getSerializedSize());
         return value;
+    }
+
+    /** As {@link #value}, for the keys of a list. */
+    List<KeyValue> values(List<Found> keys) throws IOException {
+        KeyValue[] values =
+                budget.isForCommands() ? new KeyValue[keys.size()] : AdjacentValues.read(table, rows, budget, keys);
+        for (int i = 0; i < values.length; i++) {
+            if (values[i] == null) {
+                values[i] = value(keys.get(i).key(), keys.get(i).version());
+            }
+        }
+        return Arrays.asList(values);
     }
 
     /** A key with the value that it had in a version; empty when a compaction has deleted the value. */
@@ -116,7 +138,7 @@ public final class Versions {
     /** A change; empty when a compaction has deleted it. */
     Optional<KeyChange> change(long revision, int change) throws IOException {
         Optional<byte[]> row = table.get(rows.change(revision, change));
-        return row.isEmpty() ? Optional.empty() : Optional.of(KeyChange.parseFrom(row.get()));
+        return row.isEmpty() ? Optional.empty() : Optional.of(parseChange(row.get()));
     }
 
     /** Visits the keys that exist in a range. */

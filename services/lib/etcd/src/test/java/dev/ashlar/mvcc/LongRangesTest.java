@@ -28,6 +28,7 @@ class LongRangesTest {
     private MvccKeyspace keyspace;
     private long revision;
     private int scannedRows;
+    private int lookups;
 
     @BeforeEach
     void fill() throws IOException {
@@ -87,6 +88,30 @@ class LongRangesTest {
     }
 
     @Test
+    void valuesThatWereWrittenTogetherNeedNoLookupEach() throws IOException {
+        for (int i = 199; i >= 100; i--) {
+            put("a/" + i, ("a/" + i).repeat(400));
+            if (i % 10 == 0) {
+                put("other", i == 110 ? "x".repeat(1 << 20) : "x");
+            }
+        }
+
+        RangeResponse response = (RangeResponse) view().range(all().clearRevision()
+                        .setRangeEnd(ByteString.copyFromUtf8("b"))
+                        .build())
+                .answer();
+
+        assertThat(response.getKvsList())
+                .extracting(kv -> kv.getValue().toStringUtf8())
+                .isEqualTo(IntStream.range(100, 200)
+                        .mapToObj(i -> ("a/" + i).repeat(400))
+                        .toList());
+        assertThat(lookups)
+                .as("the counters, and the values after the large row that ends the scan")
+                .isEqualTo(11);
+    }
+
+    @Test
     void aReadEndsSoonAfterItsClientHasGone() throws IOException {
         Keyspace abandoned = view().until(() -> scannedRows > 3_000);
 
@@ -110,6 +135,7 @@ class LongRangesTest {
 
             @Override
             public Optional<byte[]> get(byte[] key) throws IOException {
+                lookups++;
                 return table.get(key);
             }
 

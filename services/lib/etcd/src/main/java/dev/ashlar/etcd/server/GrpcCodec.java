@@ -31,6 +31,9 @@ final class GrpcCodec implements Codec {
     /** What stands before a message: whether it is compressed, and its length. */
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
+    /** A longer response needs several frames anyway, so it is not copied behind its prefix. */
+    private static final int COPIED_BYTES_MAX = 16 << 10;
+
     /** Error texts may quote a client, and a block of headers must fit into one frame. */
     private static final int ERROR_CHARS_MAX = 2_048;
 
@@ -190,11 +193,15 @@ final class GrpcCodec implements Codec {
     @Override
     public void send(byte[] response) {
         begin();
-        stream.write(ByteBuffer.allocate(PREFIX_BYTES + response.length)
+        int copied = response.length <= COPIED_BYTES_MAX ? response.length : 0;
+        stream.write(ByteBuffer.allocate(PREFIX_BYTES + copied)
                 .put((byte) 0)
                 .putInt(response.length)
-                .put(response)
+                .put(response, 0, copied)
                 .array());
+        if (copied < response.length) {
+            stream.write(response);
+        }
     }
 
     @Override

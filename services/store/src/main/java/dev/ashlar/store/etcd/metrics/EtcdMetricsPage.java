@@ -76,7 +76,7 @@ class EtcdMetricsPage {
             page.gauge(
                     "etcd_mvcc_db_total_size_in_bytes", "Size of the keyspace, as its quota counts it", seen.bytes());
             page.gauge(
-                    "etcd_mvcc_db_total_size_in_use_in_bytes", "The same: nothing needs defragmentation", seen.bytes());
+                    "etcd_mvcc_db_total_size_in_use_in_bytes", "The same: freed space counts in neither", seen.bytes());
         });
         if (entry.getQuotaBytes() > 0) {
             page.gauge(
