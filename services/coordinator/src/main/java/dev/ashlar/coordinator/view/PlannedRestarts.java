@@ -13,6 +13,7 @@ import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.coordinator.journal.Journal;
+
 /**
  * The processes that were told to stop and do not serve again yet.
  *

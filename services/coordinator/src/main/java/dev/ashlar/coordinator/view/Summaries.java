@@ -18,6 +18,7 @@ import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
+
 /**
  * Builds the {@link ClusterSummary}, such as "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. One store may
  * fail."

@@ -7,6 +7,7 @@ import java.util.List;
 
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
+
 /**
  * Reader of those values of a list that were written one after the other, as by an import or a restore. Their rows are
  * adjacent, so one scan replaces a lookup for each.

@@ -1,6 +1,7 @@
 package dev.ashlar.mvcc;
 
 import java.util.Arrays;
+
 /**
  * Hash table of changed rows, numbered in the order of their first change. It holds the arrays that it is given and
  * creates no object for a row, since one deletion changes up to 250,000 rows. Not thread-safe.

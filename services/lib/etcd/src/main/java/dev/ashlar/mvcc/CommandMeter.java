@@ -12,6 +12,7 @@ import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
+
 /** Measures the work that commands would cause on a view of their keyspace, without applying them. One thread. */
 public final class CommandMeter {
 

@@ -1,6 +1,7 @@
 package dev.ashlar.mvcc;
 
 import com.google.protobuf.ByteString;
+
 /** The rows that deleting keys writes, all of which are in memory until their log entry is written. Not thread-safe. */
 public final class DeletionSize {
     /**

@@ -21,6 +21,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** Reads at a revision of keys that have many versions. */
 class HotKeysTest {
     private static final List<String> KEYS = List.of("a", "a\0", "a\0\1", "b");

@@ -2,6 +2,7 @@ package dev.ashlar.raft;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+
 /**
  * Measures commands whose work depends on stored data, on the leader and before it proposes them. Afterwards it is too
  * late: every replica must apply a committed entry, whatever that costs.

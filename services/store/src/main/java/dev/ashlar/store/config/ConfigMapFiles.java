@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+
 /** The files of a mounted ConfigMap. */
 public final class ConfigMapFiles {
     private ConfigMapFiles() {}

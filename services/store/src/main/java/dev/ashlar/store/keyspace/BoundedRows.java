@@ -6,6 +6,7 @@ import java.util.Optional;
 import dev.ashlar.mvcc.SlowScanException;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
+
 /**
  * The newest rows, for one request on an event loop. Its scans together skip a bounded number of tombstones, and then throw a
  * {@link SlowScanException}.

@@ -2,6 +2,7 @@ package dev.ashlar.store.keyspace;
 
 import java.util.HashMap;
 import java.util.Map;
+
 /** Divides the time of a log entry among its keyspaces, for {@link ApplyTimes}. Belongs to the thread that applies entries. */
 public final class EntryTimer {
     private static final class Share {

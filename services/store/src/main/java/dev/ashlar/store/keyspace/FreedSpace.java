@@ -9,6 +9,7 @@ import java.util.function.IntConsumer;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.WritableKeyspace;
 import dev.ashlar.raft.state.Compactions;
+
 /**
  * Finds the keyspaces that have shrunk enough for a compaction of their files. The database's own statistics count rows, so they
  * miss the deletion of a few large values among many small ones. Belongs to the thread that applies entries.

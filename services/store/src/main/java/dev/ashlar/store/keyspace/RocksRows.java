@@ -6,6 +6,7 @@ import java.util.function.LongSupplier;
 import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
+
 /**
  * Table over a RocksDB database, which has the ranges compacted where its scans meet many tombstones. Subclasses decide which
  * moment a read sees.

@@ -9,6 +9,7 @@ import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.Keys;
+
 /** The check that the quota of {@code default} leaves room for puts of {@code /v1/kv}, which it limits from data format 4 on. For one thread. */
 public final class MigrationQuota {
     private static final int HEADROOM_DIVISOR = 20;

@@ -8,6 +8,7 @@ import java.util.Optional;
 
 import dev.ashlar.etcd.feed.KeyIndex;
 import dev.ashlar.store.kv.history.HistoryEvent;
+
 /**
  * Cache of the parts of the history that watches have read lately, so that watches which resume together read and parse each
  * part once. Belongs to the feed's thread.

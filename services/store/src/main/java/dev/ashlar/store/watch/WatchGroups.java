@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+
 /**
  * The feed's groups of watches, indexed by key and prefix. An event costs one lookup for each length of a watched text, whatever
  * the number of groups. Belongs to the feed's thread.

@@ -8,6 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * S8 and S3: every kind of command over stored data at the limits fits the heap of {@code ashlar dev}, and writes the rows that
  * release 0.2.0 writes. {@link LogReplay} gives that release's checksums.

@@ -32,6 +32,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.TxnOp;
 import dev.ashlar.store.kv.row.Keys;
+
 /** The costliest commands of each kind over {@link DataAtLimits}. A kind without a case does not compile, or throws. */
 final class CommandsAtLimits {
     static final String KEYSPACE = "team";

@@ -11,6 +11,7 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.mvcc.Keyspaces;
+
 /** Seeded stored data, each kind at one of the limits. All keys begin with {@value #PREFIX}. */
 enum DataAtLimits {
     /** As many keys as one command may delete. Release 0.2.0 runs out of memory on their deletion. */

@@ -31,6 +31,7 @@ import dev.ashlar.etcd.proto.TxnResponse;
 import dev.ashlar.store.kv.command.KvCommand;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** Deleted keys leave the disk, and stop slowing scans. */
 class DeletedDataTest {
     private static final int TEAM = 1;

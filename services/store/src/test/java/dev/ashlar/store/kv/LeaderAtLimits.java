@@ -33,6 +33,7 @@ import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /**
  * The process that {@link ApplyAtLimitsTest} starts. It measures and applies commands as a leader does, checks the rows of each
  * entry, and prints the checksum. Its arguments are the kind of data and a file for the log.

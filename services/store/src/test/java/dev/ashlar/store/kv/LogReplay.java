@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.ashlar.raft.LogEntry;
+
 /**
  * Applies a log that {@link LeaderAtLimits} has written, and prints the checksum. It uses only classes that release 0.2.0 has,
  * so with the main and test classes of that release, and a large heap,

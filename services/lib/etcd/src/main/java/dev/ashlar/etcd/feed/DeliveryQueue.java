@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+
 /**
  * Queue of one keyspace's watch deliveries on one event loop. It runs them in time slices, between which the loop serves its
  * sockets. Belongs to that event loop.

@@ -6,6 +6,7 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+
 /**
  * Index of a page's events by key, in which each watch finds its own by binary search. The keys are sorted only when enough
  * watches have searched them to pay for that. Not thread-safe.

@@ -7,6 +7,7 @@ import java.util.List;
 import dev.ashlar.common.Limits;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
+
 /** The queued commands of one tenant, and the apply time that it has used. Guarded by its {@link CommandQueue}. */
 final class TenantQueue {
     /** Apply time from which a command is alone in flight. */

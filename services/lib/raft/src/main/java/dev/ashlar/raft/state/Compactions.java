@@ -18,6 +18,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Manual compactions of one database, which remove deleted rows and their tombstones from its files. RocksDB compacts only when
  * enough new bytes arrive, and a deletion writes almost none. A compaction changes no row, so each replica decides alone.

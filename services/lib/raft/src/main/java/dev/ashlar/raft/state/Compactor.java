@@ -5,6 +5,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+
 /**
  * The thread that runs the manual compactions of a process, one at a time. After a burst of ten seconds they get a tenth of the
  * time, so that no client can keep the disk busy with them. Thread-safe.

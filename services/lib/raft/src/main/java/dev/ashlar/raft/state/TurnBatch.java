@@ -6,6 +6,7 @@ import java.util.function.BiConsumer;
 
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
+
 /**
  * Effects of a turn. The batch holds the arrays that it is given, which must not be changed afterwards, so a row is on
  * the heap once.

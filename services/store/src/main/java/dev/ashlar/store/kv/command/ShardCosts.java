@@ -22,6 +22,7 @@ import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.store.keyspace.KeyspaceReader;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
+
 /**
  * Measures the commands of a shard whose memory depends on stored keys: range deletions, ends of leases, and all writes to a
  * keyspace that is being cleaned. It refuses a deletion that would not fit the heap (S8). Thread-safe.

@@ -10,6 +10,7 @@ import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** Feeds the canary's verdict the metrics pages of running processes, so that a renamed series fails the build. */
 public final class CanaryPages {
     /** Two samples with three reads between them. The thresholds accept any load, latency and error rate. */

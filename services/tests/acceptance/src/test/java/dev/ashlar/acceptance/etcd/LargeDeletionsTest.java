@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** S8. Regression: each of these permitted requests ended the store with {@code OutOfMemoryError}, again at each restart. */
 @Tag("faults")
 class LargeDeletionsTest {

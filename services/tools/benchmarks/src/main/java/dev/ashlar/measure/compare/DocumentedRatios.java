@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import dev.ashlar.bench.report.Markdown;
+
 /** Puts measured ratios beside the documented ones, so that a regression shows. */
 final class DocumentedRatios {
     private DocumentedRatios() {}

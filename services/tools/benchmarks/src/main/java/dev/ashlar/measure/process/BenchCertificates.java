@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+
 /** A CA, and one certificate for all servers on loopback, in the files that {@code ASHLAR_TLS_DIR} has. */
 public final class BenchCertificates {
     private static final String NEW_KEY = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";

@@ -16,6 +16,7 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Terminal;
+
 /**
  * The verified backup that an argument names, as a file that can be read more than once. Standard input and objects in S3
  * are copied into a temporary directory, which only the user can read and which {@link #close} deletes.
