@@ -41,6 +41,7 @@ class TwinTest {
     private static final int EXIT_REFUSED = 2;
     private static final int EXIT_STOPPED = 3;
     private static final int CLIENTS = 32;
+    private static final int WRITES = 100;
     private static final int OPERATIONS = Integer.getInteger("ashlar.acceptance.operations.min", 1_000);
 
     @Test
@@ -94,7 +95,11 @@ class TwinTest {
             probes.untilWritable(others, System.nanoTime(), LocalCluster.WAIT_MAX);
             cluster.await(
                     "a while with two live twins and no coordinator",
-                    () -> history.all().size() > OPERATIONS);
+                    () -> history.all().size() > OPERATIONS
+                            && history.all().stream()
+                                            .filter(operation -> operation.writtenRevision() > 0)
+                                            .count()
+                                    > WRITES);
             probes.untilWritable(others, System.nanoTime(), LocalCluster.WAIT_MAX);
             coordinator.start();
             cluster.await("the older twin to end", () -> older.exitValue().isPresent());
@@ -107,7 +112,7 @@ class TwinTest {
                 "twins: %d operations, %d acknowledged writes, %d unknown%n",
                 check.operations(), check.acknowledgedWrites(), check.unknownWrites());
         assertThat(check.problems()).isEmpty();
-        assertThat(check.acknowledgedWrites()).isGreaterThan(100);
+        assertThat(check.acknowledgedWrites()).isGreaterThan(WRITES);
     }
 
     private static void copyTree(Path from, Path to) throws IOException {
