@@ -24,6 +24,9 @@ metadata:
 spec:
   restartPolicy: Never
   serviceAccountName: {{ include "ashlar.jobAccount" $root }}
+  {{- if and $root.Values.image.pullSecret ($backup.serviceAccount).name (not ($backup.serviceAccount).create) }}
+  imagePullSecrets: [{name: {{ quote $root.Values.image.pullSecret }}}]
+  {{- end }}
   automountServiceAccountToken: false
   {{- include "ashlar.pod" (list $root $backup) | nindent 2 }}
   containers:

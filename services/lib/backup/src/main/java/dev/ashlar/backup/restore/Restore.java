@@ -137,6 +137,12 @@ public final class Restore {
             notes.accept("with several shards the keyspace default begins empty, since no client of etcd's API had"
                     + " written to it. All keys are in /v1/kv");
         }
+        if (backup.lacksRowsOfSharedKeys()
+                && keyspaces.containsKey(Contents.DEFAULT)
+                && !(separates && options.separatesApis())) {
+            notes.accept("the backup lacks etcd's revisions of the keys of /v1/kv, so they get mod_revision 1. Restart"
+                    + " clients of etcd's API that have cached them");
+        }
         return Optional.empty();
     }
 

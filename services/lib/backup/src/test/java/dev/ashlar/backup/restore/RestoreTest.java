@@ -116,7 +116,7 @@ class RestoreTest {
         assertThat(restore(httpOnly(hasRows), PLAIN)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
 
         assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
-        assertThat(notes).singleElement().asString().contains("will not see later writes");
+        assertThat(notes).hasSize(hasRows ? 1 : 2).first().asString().contains("will not see later writes");
     }
 
     @ParameterizedTest
@@ -135,6 +135,13 @@ class RestoreTest {
         assertThat(restore(httpOnly(true), SEPARATE)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
 
         assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
+    }
+
+    @Test
+    void revisionsThatTheBackupLacksAreReported() throws Exception {
+        restore(httpOnly(false), PLAIN);
+
+        assertThat(notes).singleElement().asString().contains("mod_revision 1");
     }
 
     /** @param hasRows false for the form of release 0.2.0 */

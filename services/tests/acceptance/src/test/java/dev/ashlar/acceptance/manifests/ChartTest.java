@@ -111,6 +111,10 @@ class ChartTest {
         assertThat(List.of("CronJob/backup", "Job/restore", "StatefulSet/store"))
                 .map(name -> named.only(name).findValue("serviceAccountName").asText())
                 .containsExactly("night", "night", "store");
+        assertThat(helm(values.replace("ACCOUNT", "name: existing"))
+                        .only("CronJob/backup")
+                        .findValue("imagePullSecrets"))
+                .hasToString("[{\"name\":\"ashlar-pull\"}]");
     }
 
     @Test
