@@ -26,7 +26,7 @@ screenshots_take() { # URL of a coordinator
   } | terminal_svg > "$work/demo.svg"
   timeout 120 "${CHROMIUM:-chromium}" --headless=new --no-sandbox --disable-gpu --disable-dev-shm-usage --hide-scrollbars \
     --disable-background-networking --no-proxy-server --host-resolver-rules='MAP * ~NOTFOUND , EXCLUDE 127.0.0.1' \
-    --user-data-dir="$work/browser" --window-size=1200,1020 --virtual-time-budget=1500 \
+    --user-data-dir="$work/browser" --window-size=1200,935 --virtual-time-budget=1500 \
     --screenshot="$work/dashboard.png" "$1/#/live" > "$work/browser.log" 2>&1 || die "Chromium has failed: $(tail -3 "$work/browser.log")"
   cp "$work/demo.svg" "$work/dashboard.png" "$PICTURES"
   touch "$work/photographed"
