@@ -50,10 +50,10 @@ public final class CommandMeter {
     }
 
     /** The keys that the first log entry of a lease's end deletes. */
-    public DeletionSize ofLease(long lease) throws IOException {
+    public DeletionSize ofLease(KeyspaceCommand end) throws IOException {
         DeletionSize size = new DeletionSize();
         StepLimit limit = new StepLimit(MvccKeyspace.REVOKED_KEYS_MAX, MvccKeyspace.REVOKED_BYTES_MAX);
-        keyspace.leases.forEachKeyAfter(lease, ByteString.EMPTY, key -> {
+        keyspace.leases.forEachKeyAfter(lease(end), ByteString.EMPTY, key -> {
             size.add(key, true);
             return limit.add(key.size());
         });
@@ -108,8 +108,21 @@ public final class CommandMeter {
         return disjoint;
     }
 
-    /** The single keys that a command may put or delete. */
-    public static List<ByteString> namedKeys(KeyspaceCommand command) {
+    public static boolean endsLease(KeyspaceCommand command) {
+        return command.hasLeaseRevoke() || command.hasLeaseExpiry();
+    }
+
+    private static long lease(KeyspaceCommand end) {
+        return end.hasLeaseRevoke()
+                ? end.getLeaseRevoke().getID()
+                : end.getLeaseExpiry().getLease();
+    }
+
+    /** The keys that a light command may change, apart from those in ranges, as far as {@link #cleaningBytes} needs them. */
+    public List<ByteString> changedKeys(KeyspaceCommand command) throws IOException {
+        if (endsLease(command)) {
+            return keyspace.leases.keys(lease(command), (int) MvccKeyspace.CLEANING_DEBT_MAX);
+        }
         return steps(command).stream()
                 .filter(step -> step.hasRequestPut() || step.hasRequestDeleteRange())
                 .map(step -> step.hasRequestPut()

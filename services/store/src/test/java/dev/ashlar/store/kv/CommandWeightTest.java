@@ -49,6 +49,8 @@ class CommandWeightTest {
                 "txn { success { request_range { key: 'a' revision: 2 } } }",
                 "txn { success { request_delete_range { key: 'a' range_end: 'b' } } }",
                 "txn { success { request_txn {} } }",
+                "put { key: 'a' ignore_value: true }",
+                "txn { success { request_put { key: 'a' ignore_value: true } } }",
                 "lease_revoke { ID: 1 }",
                 "lease_expiry {}",
                 "cleaning {}",

@@ -53,12 +53,18 @@ final class CommandQueue {
     private int count;
     private long bytes;
     private long virtualNanos;
+    private long takenNanos;
     private int inFlight;
     private boolean isHeavyInFlight;
     private boolean wasHeavy;
 
     /** Keep-alives that have waited for the last heavy command, and go before the next one. */
     private int owedKeepAlives;
+
+    /** Measurements of commands that have waited for the last heavy one. The next one waits for them, and for their entry. */
+    private int owedMeasurements;
+
+    private boolean isEntryOwed;
 
     /** Changes when all commands are failed, which voids the measurements in progress. */
     private int epoch;
@@ -151,15 +157,20 @@ final class CommandQueue {
     EntryDraft take(long nowNanos, boolean isCaughtUp) {
         EntryDraft entry = new EntryDraft();
         synchronized (this) {
-            boolean isLightsTurn = wasHeavy || owedKeepAlives > 0;
+            // Real time pays off debts too. A trickle of cheap commands would otherwise hold a heavy one back for
+            // minutes.
+            virtualNanos += Math.clamp(nowNanos - takenNanos, 0, WAIT_NANOS_MAX) / (ready.size() + 1);
+            takenNanos = nowNanos;
+            boolean isLightsTurn = wasHeavy || isEntryOwed || owedKeepAlives + owedMeasurements > 0;
             TenantQueue first = first(nowNanos, isCaughtUp);
             if (isLightsTurn || !isHeavy(first)) {
                 takeKeepAlives(entry, Limits.BATCH_COMMANDS_MAX / 2);
                 takeLight(entry, nowNanos, isCaughtUp, isLightsTurn);
                 takeKeepAlives(entry, Limits.BATCH_COMMANDS_MAX);
                 wasHeavy = false;
+                isEntryOwed = false;
             }
-            if (entry.isEmpty() && inFlight == 0 && isHeavy(first(nowNanos, isCaughtUp))) {
+            if (entry.isEmpty() && inFlight + owedMeasurements == 0 && isHeavy(first(nowNanos, isCaughtUp))) {
                 takeFirst(entry, true);
                 isHeavyInFlight = true;
             }
@@ -240,12 +251,16 @@ final class CommandQueue {
     private void measure(TenantQueue tenant) {
         List<Queued> group = tenant.fix();
         int began = epoch;
+        boolean isOwed = wasHeavy;
+        owedMeasurements += isOwed ? 1 : 0;
         tenant.state = State.MEASURING;
         var unused = costs.measure(group.stream().map(queued -> queued.command).toList(), tenant.inFlight == 0)
                 // The state is being closed or replaced, or is damaged.
                 .exceptionally(unreadable -> List.of(
                         new CommandCosts.Refused(() -> group.getFirst().command.failed(Command.Failure.NOT_LEADER))))
                 .thenAccept(measured -> engine.execute(() -> {
+                    owedMeasurements -= isOwed ? 1 : 0;
+                    isEntryOwed |= isOwed;
                     if (epoch == began) {
                         measured(tenant, group, measured);
                         report();

@@ -181,6 +181,34 @@ class CommandQueueTest {
     }
 
     @Test
+    void aTrickleOfLightCommandsDoesNotStarveAHeavyOne() {
+        offer(NOISY, "compare", Limits.ENTRY_ROWS_MAX).nanos = 1_000_000_000;
+        next();
+        offer(NOISY, "compare", Limits.ENTRY_ROWS_MAX);
+
+        do {
+            nowNanos += 5_000_000;
+            offer(QUIET, "put", 1);
+        } while (next().contains("put") && failures.isEmpty());
+
+        assertThat(TimeUnit.NANOSECONDS.toMillis(nowNanos)).isBetween(1_000L, 4_000L);
+    }
+
+    @Test
+    void aLightCommandThatNeedsMeasuringGoesBeforeTheNextHeavyOne() {
+        IntStream.range(0, 3).forEach(i -> offer(NOISY, "compare", Limits.ENTRY_ROWS_MAX).nanos = 100_000_000);
+        next();
+        EntryDraft heavy = take();
+        offer(QUIET, "delete", 1);
+
+        queue.completed(heavy);
+
+        assertThat(next()).isEmpty();
+        measured(new Work(1, 0, false));
+        assertThat(entries()).containsExactly(List.of("delete"), List.of("compare"));
+    }
+
+    @Test
     void aRangeIsHeavyWhenTheLastOneOfItsTenantWasSlow() {
         offer(NOISY, "compare", Limits.ENTRY_ROWS_MAX).nanos = 100_000_000;
         next();

@@ -11,6 +11,7 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.Compare;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
@@ -77,7 +78,8 @@ public record CommandWeight(int scope, int operations) {
             tag = in.readTag();
         }
         return switch (KeyspaceCommand.RequestCase.forNumber(WireFormat.getTagFieldNumber(tag))) {
-            case PUT, LEASE_GRANT, LEASE_KEEP_ALIVE -> new CommandWeight(scope, 1);
+            case PUT -> new CommandWeight(scope, operations(in, tag, Part.PUT));
+            case LEASE_GRANT, LEASE_KEEP_ALIVE -> new CommandWeight(scope, 1);
             case DELETE_RANGE -> new CommandWeight(scope, operations(in, tag, Part.DELETION));
             case TXN -> new CommandWeight(scope, operations(in, tag, Part.TXN));
             case COMPACTION, LEASE_REVOKE, LEASE_EXPIRY, CLEANING, AUTH_CHANGE, RESTORATION ->
@@ -92,6 +94,7 @@ public record CommandWeight(int scope, int operations) {
         TXN,
         COMPARE,
         STEP,
+        PUT,
         RANGE,
         DELETION
     }
@@ -123,7 +126,7 @@ public record CommandWeight(int scope, int operations) {
                 };
             case STEP ->
                 switch (field) {
-                    case RequestOp.REQUEST_PUT_FIELD_NUMBER -> skip(in, tag, 1);
+                    case RequestOp.REQUEST_PUT_FIELD_NUMBER -> operations(in, tag, Part.PUT);
                     case RequestOp.REQUEST_RANGE_FIELD_NUMBER -> operations(in, tag, Part.RANGE);
                     case RequestOp.REQUEST_DELETE_RANGE_FIELD_NUMBER -> operations(in, tag, Part.DELETION);
                     default -> skip(in, tag, HEAVY);
@@ -134,6 +137,7 @@ public record CommandWeight(int scope, int operations) {
                         skip(in, tag, HEAVY);
                     default -> skip(in, tag, 0);
                 };
+            case PUT -> skip(in, tag, field == PutRequest.IGNORE_VALUE_FIELD_NUMBER ? HEAVY : 0);
             case COMPARE -> skip(in, tag, field == Compare.RANGE_END_FIELD_NUMBER ? HEAVY : 0);
             case DELETION -> skip(in, tag, field == DeleteRangeRequest.RANGE_END_FIELD_NUMBER ? HEAVY : 0);
         };

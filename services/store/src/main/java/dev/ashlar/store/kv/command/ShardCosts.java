@@ -98,8 +98,8 @@ public final class ShardCosts implements CommandCosts {
             }
             long memory = work.memoryBytes();
             if (isCleaning) {
-                // Earlier entries may have left a step almost due, and the values of deleted keys are not looked up.
-                memory += costs.isEmpty() || memory > 0 ? CommandMeter.CLEANING_BYTES : cleaningBytes(meter, command);
+                // Earlier entries may have left a step almost due. A range ends its entry in any case.
+                memory += costs.isEmpty() ? CommandMeter.CLEANING_BYTES : cleaningBytes(meter, command);
             }
             costs.add(new Work(work.rows(), memory, false));
             rows += work.rows();
@@ -118,11 +118,8 @@ public final class ShardCosts implements CommandCosts {
             // The writes after a compaction wait for it, so that they are known to pay for its cleaning.
             return Optional.of(new Work(submission.rows(), 0, command.hasCompaction()));
         }
-        if (command.hasLeaseRevoke() || command.hasLeaseExpiry()) {
-            long lease = command.hasLeaseRevoke()
-                    ? command.getLeaseRevoke().getID()
-                    : command.getLeaseExpiry().getLease();
-            return Optional.of(work(meter.ofLease(lease), 1));
+        if (CommandMeter.endsLease(command)) {
+            return Optional.of(work(meter.ofLease(command), 1));
         }
         long bytesMax = isExact ? deletionBytesMax : Math.min(deletionBytesMax, Limits.ENTRY_MEMORY_BYTES_MAX);
         Optional<Cost> work = meter.ofRanges(command, isExact, bytesMax).map(size -> work(size, submission.rows()));
@@ -140,7 +137,7 @@ public final class ShardCosts implements CommandCosts {
 
     private static long cleaningBytes(CommandMeter meter, Command command) throws IOException {
         if (command instanceof KeyspaceSubmission submission) {
-            return meter.cleaningBytes(CommandMeter.namedKeys(submission.command()), command.bytes().length);
+            return meter.cleaningBytes(meter.changedKeys(submission.command()), command.bytes().length);
         }
         List<String> keys = command instanceof KvSubmission submission ? namedKeys(submission.command()) : List.of();
         return keys.isEmpty()

@@ -37,7 +37,8 @@ class LinksTest {
 
     @Test
     void theClassesOnThePathOfAWriteExist() throws IOException {
-        String page = Files.readString(Repository.ROOT.resolve("docs/architecture.md"));
+        String page = Files.readString(Repository.ROOT.resolve("docs/architecture.md"))
+                + Files.readString(Repository.ROOT.resolve("docs/code-tour.md"));
         List<String> named =
                 CLASS.matcher(page).results().map(name -> name.group(1)).toList();
 
