@@ -189,7 +189,10 @@ public final class MigrateCommand implements Command {
     private static int report(Session session, String keyspace, Migration.Result result) {
         String when = result.pause()
                 .map(pause -> String.format(Locale.ROOT, "The cutover took %.1f s", pause.toMillis() / 1e3))
-                .orElse("An earlier run did that, and etcd has not moved since");
+                .orElse("An earlier run did that, and "
+                        + (result.hasEndedLeases()
+                                ? "only leases have ended in etcd since"
+                                : "etcd has not moved since"));
         return print(
                 session,
                 "migrated into the keyspace " + keyspace + " at revision " + result.revision() + ". " + when + ". "

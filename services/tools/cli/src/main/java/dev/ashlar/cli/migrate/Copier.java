@@ -26,6 +26,12 @@ import dev.ashlar.cli.output.ValuePreview;
  * unchanged, and otherwise just before its first change. Not thread-safe.
  */
 final class Copier implements AutoCloseable {
+    /** Limits for the revisions that an interrupted watch catches up with. */
+    static final long BACKLOG_MAX = 10_000;
+
+    static final long LARGE_DATABASE_BACKLOG_MAX = 1_000;
+    private static final long LARGE_DATABASE_BYTES = 192 << 20;
+
     private static final int WATCH_FAILURES_MAX = 5;
     private static final int CHANGED_BYTES_MAX = 8 << 20;
     private static final int SET_ENTRY_BYTES = 128;
@@ -59,6 +65,12 @@ final class Copier implements AutoCloseable {
         return !source.isCompacted(lastWhole(position));
     }
 
+    /** etcd loads all changes that a watch has missed at once. It does not report their size, but its own size bounds it. */
+    static boolean isTooFarBehind(Source source, long revisions) throws InterruptedException {
+        return revisions > BACKLOG_MAX
+                || (revisions > LARGE_DATABASE_BACKLOG_MAX && source.databaseBytes() > LARGE_DATABASE_BYTES);
+    }
+
     static long lastWhole(Position position) {
         return position.changes() == 0 ? position.revision() : position.revision() - 1;
     }
@@ -87,6 +99,12 @@ final class Copier implements AutoCloseable {
                 close();
                 if (++failures == WATCH_FAILURES_MAX) {
                     throw unreadable(broken);
+                }
+                if (isTooFarBehind(source, source.revision() - revision())) {
+                    throw new CliException(
+                            ExitCode.REFUSED,
+                            "the watch has failed, and etcd would have to load too many changes for a new one,"
+                                    + " so the next run starts over.");
                 }
             }
         }

@@ -84,6 +84,11 @@ final class EtcdSource implements Source {
         return retried(() -> unlessCompacted(() -> call("KV/Range", request).number(4)));
     }
 
+    @Override
+    public long databaseBytes() throws InterruptedException {
+        return retried(() -> call("Maintenance/Status").number(9));
+    }
+
     /** The header of the cheapest range: the count of one key. */
     private ProtoReader header(long revision) throws IOException {
         ProtoReader header = call("KV/Range", field(1, ZERO), number(4, revision), flag(9, true))

@@ -36,9 +36,6 @@ public final class Migration implements AutoCloseable {
     /** How long the source must have no writes before the cutover. That catches busy writers, not rare ones. */
     private static final Duration QUIET = Duration.ofSeconds(1);
 
-    /** Limit for the revisions that an interrupted copy catches up with. etcd loads all their changes at once. */
-    static final long BACKLOG_MAX = 10_000;
-
     private static final long FOLLOW_MS = 100;
     private static final long LEASES_EVERY_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -53,7 +50,7 @@ public final class Migration implements AutoCloseable {
      *
      * @param pause from the operator's confirmation to the opening; empty if an earlier run has opened the keyspace
      */
-    public record Result(long revision, Optional<Duration> pause, Readiness readiness) {}
+    public record Result(long revision, Optional<Duration> pause, boolean hasEndedLeases, Readiness readiness) {}
 
     private final Source source;
     private final Target target;
@@ -170,8 +167,8 @@ public final class Migration implements AutoCloseable {
                                     + " discard the copy");
             throw failed;
         }
-        checkUnmoved(revision);
-        return new Result(revision, Optional.of(pause), checkReadiness(0));
+        boolean hasEndedLeases = checkUnmoved(revision);
+        return new Result(revision, Optional.of(pause), hasEndedLeases, checkReadiness(0));
     }
 
     // ---- Checks
@@ -193,13 +190,13 @@ public final class Migration implements AutoCloseable {
 
     private Result checkEarlierRun(long revision) throws InterruptedException {
         boolean isConfirmed = SourceIdentity.confirmOpened(source, target, revision);
-        checkUnmoved(revision);
+        boolean hasEndedLeases = checkUnmoved(revision);
         if (!isConfirmed) {
             throw refused("etcd has no later write, but it may not be the one that was migrated: the keyspace "
                     + target.name() + " has none of its keys left, or the stores run an older release that cannot"
                     + " compare them. Nothing was changed. Check --from.");
         }
-        return new Result(revision, Optional.empty(), checkReadiness(0));
+        return new Result(revision, Optional.empty(), hasEndedLeases, checkReadiness(0));
     }
 
     private Status checkedTarget(long id) throws InterruptedException {
@@ -260,8 +257,8 @@ public final class Migration implements AutoCloseable {
         return ids;
     }
 
-    /** Fails if a client has written to the source after the cutover. */
-    private void checkUnmoved(long revision) throws InterruptedException {
+    /** Fails if a client has written to the source after the cutover. Returns whether leases have ended there. */
+    private boolean checkUnmoved(long revision) throws InterruptedException {
         err.println("the keyspace " + target.name() + " was opened at revision " + revision
                 + "; checking that etcd has no later write");
         long now = source.revision();
@@ -274,8 +271,10 @@ public final class Migration implements AutoCloseable {
                             + " " + AGAIN);
         }
         if (now > revision) {
-            err.println("note: leases have ended in etcd since the cutover, which needs no action");
+            err.println("note: leases have ended in etcd since the cutover, by expiry or revocation. Their keys stay in"
+                    + " the keyspace until their TTL ends there, or until `etcdctl lease revoke`. " + toList(revision));
         }
+        return now > revision;
     }
 
     private static String toList(long revision) {
@@ -311,7 +310,7 @@ public final class Migration implements AutoCloseable {
             }
             SourceIdentity.checkUnfinished(source, target, Copier.lastWhole(position));
         }
-        if (backlog > BACKLOG_MAX) {
+        if (Copier.isTooFarBehind(source, backlog)) {
             err.println("the copy is " + backlog + " revisions behind, which etcd would load at once; starting over");
             return false;
         }

@@ -36,6 +36,9 @@ interface Source extends AutoCloseable {
 
     boolean isCompacted(long revision) throws InterruptedException;
 
+    /** The size of all keys with their history. */
+    long databaseBytes() throws InterruptedException;
+
     /** The number of keys at a revision; empty if that revision is compacted. */
     Optional<Long> keyCount(long revision) throws InterruptedException;
 

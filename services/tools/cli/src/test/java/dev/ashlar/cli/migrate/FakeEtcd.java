@@ -20,6 +20,7 @@ final class FakeEtcd implements Source {
     long id = 77;
     long revision = 1;
     long compacted;
+    long databaseBytes;
     /** What other clients do before each read of the revision or of a page. */
     Runnable others = () -> {};
     /** Every watch fails after so many responses. */
@@ -108,6 +109,11 @@ final class FakeEtcd implements Source {
         return isCompacted(at)
                 ? Optional.empty()
                 : Optional.of((long) keysAt(at).size());
+    }
+
+    @Override
+    public long databaseBytes() {
+        return databaseBytes;
     }
 
     @Override

@@ -205,6 +205,8 @@ class MigrationTest {
                 .isNotEmpty()
                 .allMatch(key -> keyspace.leases.containsKey(key.lease()));
         assertThat(migrate().revision()).isEqualTo(result.revision());
+        assertThat(result.hasEndedLeases()).isTrue();
+        assertThat(err.toString(UTF_8)).contains("until their TTL ends");
     }
 
     @ParameterizedTest
@@ -270,7 +272,22 @@ class MigrationTest {
     @Test
     void aCopyThatIsFarBehindStartsOver() throws InterruptedException {
         copyOnly();
-        LongStream.rangeClosed(0, Migration.BACKLOG_MAX).forEach(write -> etcd.txn("k10"));
+        LongStream.rangeClosed(0, Copier.BACKLOG_MAX).forEach(write -> etcd.txn("k10"));
+
+        assertMigrated(migrate());
+        assertThat(keyspace.progress.base()).isEqualTo(etcd.revision);
+    }
+
+    @Test
+    void aLargeEtcdGetsNoNewWatchForALongBacklog() throws InterruptedException {
+        copyOnly();
+        etcd.databaseBytes = 1 << 30;
+        etcd.responsesPerWatch = 0;
+        LongStream.rangeClosed(0, Copier.LARGE_DATABASE_BACKLOG_MAX).forEach(write -> etcd.txn("k10"));
+
+        try (Copier copier = new Copier(etcd, keyspace, keyspace.progress)) {
+            assertThatThrownBy(copier::catchUp).hasMessageContaining("too many changes");
+        }
 
         assertMigrated(migrate());
         assertThat(keyspace.progress.base()).isEqualTo(etcd.revision);
