@@ -111,7 +111,21 @@ final class S3Clients {
     private record ProxyRouter(NoProxy noProxy, SdkHttpClient direct, SdkHttpClient proxied) implements SdkHttpClient {
         @Override
         public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-            return (noProxy.includes(request.httpRequest().host()) ? direct : proxied).prepareRequest(request);
+            return (noProxy.includes(request.httpRequest().host()) ? direct : proxied)
+                    .prepareRequest(withPath(request));
+        }
+
+        /** A list of a virtual-hosted bucket has no path, and a proxy would get {@code http://HOST?QUERY}. The signature covers "/". */
+        private static HttpExecuteRequest withPath(HttpExecuteRequest request) {
+            return request.httpRequest().encodedPath().isEmpty()
+                    ? HttpExecuteRequest.builder()
+                            .request(request.httpRequest().toBuilder()
+                                    .encodedPath("/")
+                                    .build())
+                            .contentStreamProvider(
+                                    request.contentStreamProvider().orElse(null))
+                            .build()
+                    : request;
         }
 
         @Override

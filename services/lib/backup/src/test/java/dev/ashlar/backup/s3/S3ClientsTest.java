@@ -99,6 +99,10 @@ class S3ClientsTest {
         assertThatThrownBy(() -> exists("http://" + server)).hasMessageContaining("403");
 
         assertThat(proxied).containsExactly("HEAD http://bucket." + server + "/a.backup HTTP/1.1");
+        try (Bucket bucket = Bucket.open(S3Location.parse("http://" + server + "/bucket/"), settings)) {
+            assertThatThrownBy(bucket::list).hasMessageContaining("403");
+        }
+        assertThat(proxied.getLast()).startsWith("GET http://bucket." + server + "/?");
     }
 
     @Test
