@@ -18,7 +18,7 @@ import dev.ashlar.coordinator.journal.Journal;
  * The processes that were told to stop and do not serve again yet.
  *
  * @param onTime names of the processes whose restart counts as progress
- * @param overdue names of the processes that are still down {@link #OVERDUE_MS} after their stop
+ * @param overdue names of the processes that are still stopping or down {@link #OVERDUE_MS} after their stop
  * @param othersServe whether no process outside {@code onTime} is known to be away
  */
 record PlannedRestarts(List<String> onTime, List<String> overdue, boolean othersServe) {
@@ -35,13 +35,15 @@ record PlannedRestarts(List<String> onTime, List<String> overdue, boolean others
             List<StoreInfo> stores, List<CoordinatorInfo> coordinators, Journal journal, long wallMs) {
         Map<String, State> states = new LinkedHashMap<>();
         for (StoreInfo store : stores) {
+            String id = store.name() + "." + store.diskId();
+            long registered = journal.newest(EventKinds.STORE_REGISTERED, id)
+                    .map(Event::id)
+                    .orElse(0L);
             Optional<Event> end = newest(
-                            journal,
-                            store.name() + "." + store.diskId(),
-                            EventKinds.STORE_STOPPING,
-                            EventKinds.STORE_STOPPED,
-                            EventKinds.STORE_CRASHED)
-                    .filter(event -> !event.kind().equals(EventKinds.STORE_CRASHED));
+                            journal, id, EventKinds.STORE_STOPPING, EventKinds.STORE_STOPPED, EventKinds.STORE_CRASHED)
+                    .filter(event -> !event.kind().equals(EventKinds.STORE_CRASHED))
+                    // The stop of an earlier process does not tell how long this one has been stopping.
+                    .filter(event -> Phase.of(store.phase()) != Phase.STOPPING || event.id() > registered);
             // A name occurs twice after the loss of a disk.
             states.merge(
                     store.name(), state(store.phase(), store.phaseReason(), end, wallMs), (_, _) -> State.UNPLANNED);
@@ -52,7 +54,9 @@ record PlannedRestarts(List<String> onTime, List<String> overdue, boolean others
                             coordinator.name(),
                             EventKinds.COORDINATOR_STOPPING,
                             EventKinds.COORDINATOR_CRASHED)
-                    .filter(event -> !event.kind().equals(EventKinds.COORDINATOR_CRASHED));
+                    .filter(event -> !event.kind().equals(EventKinds.COORDINATOR_CRASHED))
+                    .filter(event -> Phase.of(coordinator.phase()) != Phase.STOPPING
+                            || event.atMs() > coordinator.incarnation());
             states.put(coordinator.name(), state(coordinator.phase(), coordinator.phaseReason(), end, wallMs));
         }
         return new PlannedRestarts(
@@ -67,7 +71,8 @@ record PlannedRestarts(List<String> onTime, List<String> overdue, boolean others
                 stop.filter(event -> wallMs - event.atMs() < OVERDUE_MS).isPresent();
         return switch (Phase.of(phase)) {
             case SERVING, UNKNOWN -> State.SERVING;
-            case WAITING_TO_STOP, STOPPING -> State.ON_TIME;
+            case WAITING_TO_STOP -> State.ON_TIME;
+            case STOPPING -> recent ? State.ON_TIME : stop.isPresent() ? State.OVERDUE : State.UNPLANNED;
             case STARTING, CATCHING_UP -> recent ? State.ON_TIME : State.UNPLANNED;
             case DOWN -> {
                 if (stop.isEmpty() || !reason.equals(Phase.PLANNED_STOP)) {

@@ -37,15 +37,28 @@ public final class Summaries {
         }
         PlannedRestarts restarts = PlannedRestarts.of(stores, coordinators, phases.journal(), phases.wallMs());
         int tolerance = health.isCollecting() ? -1 : faultTolerance(shards, stores, health);
+        Map<Boolean, List<String>> leaving = restarts.onTime().stream()
+                .collect(Collectors.partitioningBy(name -> stores.stream()
+                        .anyMatch(store -> store.name().equals(name) && isLeaving(store, phases.rollout()))));
         String text = Stream.of(
                         rollout(stores, phases.rollout()),
-                        sentence(restarts.onTime(), "restarting"),
+                        sentence(leaving.get(false), "restarting"),
+                        sentence(leaving.get(true), "leaving"),
                         sentence(restarts.overdue(), "overdue after a planned stop"),
                         health.word().equals("unavailable") ? "A shard has no leader." : toleranceText(tolerance))
                 .filter(sentence -> !sentence.isEmpty())
                 .collect(Collectors.joining(" "));
         return new ClusterSummary(
                 text, restarts.othersServe() && health.isExplainedByRestartOf(restarts.onTime()), tolerance);
+    }
+
+    /** The state of a store that is down no longer shows its decommission, so its ordinal counts too. */
+    private static boolean isLeaving(StoreInfo store, Optional<RolloutTarget> target) {
+        String ordinal = store.name().substring(store.name().lastIndexOf('-') + 1);
+        return StoreState.of(store.state()) == StoreState.DECOMMISSIONING
+                || (target.isPresent()
+                        && ordinal.matches("\\d{1,9}")
+                        && Integer.parseInt(ordinal) >= target.get().replicas());
     }
 
     private static String rollout(List<StoreInfo> all, Optional<RolloutTarget> known) {

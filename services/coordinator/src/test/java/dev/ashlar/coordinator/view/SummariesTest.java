@@ -22,6 +22,7 @@ import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
+import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.ShardRecord;
 
 import static dev.ashlar.coordinator.Fixtures.NOW;
@@ -98,6 +99,27 @@ class SummariesTest {
         assertThat(summary(PlannedRestarts.OVERDUE_MS - 1).progressing()).isTrue();
         assertThat(summary(PlannedRestarts.OVERDUE_MS))
                 .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. No store may fail.", false, 0));
+    }
+
+    @Test
+    void aStopThatHangsBecomesOverdue() {
+        event(EventKinds.STORE_STOPPING, "store-2");
+
+        assertThat(summary(PlannedRestarts.OVERDUE_MS - 1).progressing()).isTrue();
+        assertThat(summary(PlannedRestarts.OVERDUE_MS))
+                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. No store may fail.", false, 0));
+    }
+
+    @Test
+    void aStoreThatIsScaledInIsLeaving() {
+        start("store-3", "1.1.0");
+        state = Fixtures.after(state, new ClusterCommand.SetIntent(id("store-2"), Intent.DECOMMISSION, "", WALL, true));
+        assertThat(summary(0).text()).startsWith("store-2 is leaving.");
+
+        target = new RolloutTarget(7, "1.1.0", 3, 0, 3, false);
+        beat("store-0", "ready");
+        event(EventKinds.STORE_STOPPED, "store-3");
+        assertThat(summary(0).text()).startsWith("store-2, store-3 are leaving.");
     }
 
     @Test

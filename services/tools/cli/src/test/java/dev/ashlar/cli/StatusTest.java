@@ -77,6 +77,18 @@ class StatusTest {
     }
 
     @Test
+    void aPlannedStopIsNotRed() {
+        String stopped = "\"phase\":\"down\",\"phase_reason\":\"planned stop\"";
+        String view = CLUSTER.replace("\"a_new_field\":1", stopped).replace("\"leader\":true", stopped);
+        try (FakeStore restarting = new FakeStore().answers(200, view)) {
+            assertThat(Ran.onTerminal(Map.of(), "status", "-e", restarting.url())
+                            .out())
+                    .contains("\u001b[33mdown")
+                    .doesNotContain("\u001b[31mdown");
+        }
+    }
+
+    @Test
     void keyspacesHaveALineWhenThereAreSome() {
         FakeStore keyspaces = new FakeStore().answers(200, CLUSTER).answers(200, """
                 {"keyspaces":[

@@ -81,7 +81,7 @@ public final class ClusterTables {
     /** The phase of a store, and behind it what an operator has ordered. */
     static String state(StoreInfo store, Colors colors) {
         Phase phase = Phase.of(store.phase());
-        String text = colors.state(phase.text());
+        String text = colors.state(phase.text(), store.phaseReason());
         return switch (StoreState.of(store.state())) {
             case LOST -> colors.state("lost");
             case DECOMMISSIONING -> text + ", " + colors.notice("decommissioning");
@@ -95,7 +95,7 @@ public final class ClusterTables {
     }
 
     static String state(CoordinatorInfo coordinator, Colors colors) {
-        return colors.state(Phase.of(coordinator.phase()).text());
+        return colors.state(Phase.of(coordinator.phase()).text(), coordinator.phaseReason());
     }
 
     /** A store of an earlier version knows only the address of the coordinator that leads. */
@@ -165,7 +165,7 @@ public final class ClusterTables {
         for (StoreInfo store : stores) {
             table.row(
                     text(store.name()),
-                    colors.state(text(store.state())),
+                    colors.state(text(store.state()), store.phaseReason()),
                     text(store.zone()),
                     text(store.version()),
                     Integer.toString(store.leaders()),

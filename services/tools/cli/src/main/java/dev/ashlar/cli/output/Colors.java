@@ -3,6 +3,7 @@ package dev.ashlar.cli.output;
 import java.util.List;
 
 import dev.ashlar.cli.Terminal;
+import dev.ashlar.common.cluster.Phase;
 
 /**
  * Colours for what is not well: on a terminal alone, so that no program ever reads them, and never with
@@ -38,6 +39,11 @@ final class Colors {
             case "ok" -> paint(GREEN, word);
             default -> word;
         };
+    }
+
+    /** The state of a process. Being down after a planned stop is no alarm. */
+    String state(String word, String phaseReason) {
+        return word.equals("down") && Phase.PLANNED_STOP.equals(phaseReason) ? notice(word) : state(word);
     }
 
     /** What passes by itself. */
