@@ -4,12 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import org.jboss.logging.Logger;
@@ -36,9 +37,9 @@ import dev.ashlar.raft.state.TurnBatch;
 public abstract class KeyspaceStateMachine extends RocksStateMachine {
     private static final Logger LOG = Logger.getLogger(KeyspaceStateMachine.class);
 
-    private static final List<String> KINDS = Stream.of(KeyspaceCommand.RequestCase.values())
-            .map(kind -> kind.name().toLowerCase(Locale.ROOT))
-            .toList();
+    private static final Map<KeyspaceCommand.RequestCase, String> KINDS = Stream.of(
+                    KeyspaceCommand.RequestCase.values())
+            .collect(Collectors.toMap(kind -> kind, kind -> kind.name().toLowerCase(Locale.ROOT)));
 
     /** Changes of this turn, over the written rows. */
     private final Overlay turn;
@@ -129,9 +130,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
                 tellAfterWrite(submission, () -> submission.callback().refused(refused));
             }
         }
-        long nanos = timer.endCommand(
-                KeyspaceSubmission.tenant(command),
-                KINDS.get(command.getRequestCase().ordinal()));
+        long nanos = timer.endCommand(KeyspaceSubmission.tenant(command), KINDS.get(command.getRequestCase()));
         if (submission != null) {
             submission.took(nanos);
         }
