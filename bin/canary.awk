@@ -32,6 +32,7 @@ BEGIN {
   LATENCY_MARGIN = setting("LATENCY_MARGIN", 0.1, 0, 10) # seconds; a new pod is a follower with cold caches
   LAG_MAX = setting("LAG_MAX", 10, 1, 100000)            # seconds
   REQUIRE_TRAFFIC = setting("REQUIRE_TRAFFIC", 0, 0, 1)
+  REPLICATION_FACTOR = setting("REPLICATION_FACTOR", 3, 1, 999)
   OUTCOME_COUNT = split("ok refused unavailable unknown error", OUTCOMES, " ")
 }
 
@@ -70,6 +71,7 @@ $1 == "metric" {
     has[samples, $2, "position"] = any_position[samples] = 1
     group = label("shard")
     groups[group] = 1
+    holders[samples, group]++
     applied[samples, $2, group] = $4 + 0
     if ($4 + 0 > newest[samples, group]) newest[samples, group] = $4 + 0
   }
@@ -141,9 +143,14 @@ function missing_series(s, pod,    i) {
   for (i = 1; i <= OUTCOME_COUNT; i++)
     if (!has[s, pod, "outcome=" OUTCOMES[i]]) return "ashlar_requests_total{outcome=\"" OUTCOMES[i] "\"}"
   if (!has[s, pod, "latency"]) return "ashlar_request_latency_seconds_bucket"
-  # A spare store has no series of a shard.
-  if (!has[s, pod, "position"] && (has[s, pod, "replica"] || !any_position[s])) return "ashlar_shard_revision"
+  if (!has[s, pod, "position"] && (has[s, pod, "replica"] || !all_replicas_seen(s))) return "ashlar_shard_revision"
   return ""
+}
+
+# A store without any series of a shard can only be a spare if the other stores report all replicas of every shard.
+function all_replicas_seen(s,    group) {
+  for (group in groups) if (holders[s, group] < REPLICATION_FACTOR) return 0
+  return any_position[s]
 }
 
 function describe(s, pod,    what) {

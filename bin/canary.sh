@@ -4,6 +4,8 @@
 
 soak_s=${SOAK:-60}
 update_revision=unknown
+judged_commit=''
+push_retries=0
 
 auto_release() { # VERSION
   local judged verdict reason figures
@@ -16,6 +18,7 @@ auto_release() { # VERSION
   kube -n "$namespace" get statefulset "$service" > /dev/null ||
     die "AUTO=1 watches the pods, and kubectl does not find the StatefulSet $service in the namespace $namespace: set KUBECONFIG"
   again="$make release VERSION=$1 AUTO=1 again, or $make rollback"
+  push_retries=5
   begin
   if [ -n "$resumed" ] && [ "$(last_step)" = "rollback of $1" ]; then
     await
@@ -34,7 +37,7 @@ auto_release() { # VERSION
     say "$verdict: $reason"$'\n'"${judged#*$'\n'}"
     [[ $verdict == promote || $verdict == revert ]] ||
       die "$service $version stays at partition $partition, neither promoted nor reverted. To continue: $again"
-    follow_remote
+    begin
     if [ "$verdict" = revert ]; then
       rollback "$figures" "of $1"
       die "$service $1 was reverted: $reason"
@@ -50,12 +53,10 @@ auto_release() { # VERSION
 last_step() { git log -1 --format=%B --grep "^Rollout: $service " | sed -n "s/^Rollout: $service //p"; }
 
 # Others may push during a soak. A change of the release itself ends the run, since the verdict is not about it.
-follow_remote() {
-  git fetch -q "$remote" "$branch" || die "cannot fetch $branch from $remote. To continue: $again"
-  git diff --quiet "$judged_commit" FETCH_HEAD -- "$version_file" "$replicas_file" "$rollout_file" ||
+follow_remote() { # after a fetch
+  rollout_diff --quiet "$judged_commit" FETCH_HEAD ||
     die "somebody has changed the release during the soak, so the verdict is not applied: git pull, then look what they changed"
   git merge -q --ff-only FETCH_HEAD || die "cannot follow $remote: git pull. To continue: $again"
-  begin
 }
 
 # Samples until there is a verdict, and sets `judged` to the output of canary.awk.

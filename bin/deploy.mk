@@ -74,6 +74,8 @@ kind-images: jdk $(if $(NATIVE),$(NATIVE_STAMP))
 .PHONY: demo-prerequisites
 demo-prerequisites:
 	@services/tests/e2e/prerequisites
+# Every build waits for jdk, so this keeps the order under make -j.
+jdk: $(if $(filter demo,$(MAKECMDGOALS)),demo-prerequisites)
 
 CHART := target/dist/ashlar-chart-$(REVISION).tgz
 

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,7 +39,9 @@ class AutoReleaseTest {
             ashlar_request_latency_seconds_bucket{kind="get",le="+Inf"} 0.0
             ashlar_shard_revision{shard="0"} 1.0
             """;
+    /** A sleep of whole seconds only advances the script's clock. */
     private static final String RELEASE = """
+            sleep() { if [[ $1 == *.* ]]; then command sleep "$1"; else SECONDS=$((SECONDS + $1)); fi; }; export -f sleep
             curl() { [[ $* == */q/metrics ]] && cp ../page "${*: -2:1}"; }; export -f curl
             KUBECTL='sh ../kubectl' WAIT=8 SOAK=1 AUTO=1 bin/rollout release 2.0.0""";
 
@@ -118,9 +121,37 @@ class AutoReleaseTest {
         assertThat(subjects(1)).containsExactly("Release store 2.0.0, canary store-2");
     }
 
-    @Test
-    void verdictIsNotAppliedToAReleaseThatSomebodyHasChanged() throws Exception {
-        pushMeanwhile("echo '# mine' >> gitops/overlays/rolling/store/version.yaml");
+    @ParameterizedTest
+    @CsvSource({
+        "push, notes, was reverted, Roll store back",
+        "fetch, notes, was reverted, Roll store back",
+        "push, " + CURRENT + "/kustomization.yaml, the commit is taken back, Meanwhile"
+    })
+    void revertFollowsAPushThatOvertakesItUnlessThatChangesTheRelease(
+            String before, String file, String said, String newest) throws Exception {
+        meanwhile("waiting=CrashLoopBackOff; [ -d ../other ] || git clone -q -b main ../origin.git ../other");
+        String overtakenTwice = """
+                git() {
+                  if [[ $1 == %s && -d ../other ]] && ((overtaken++ < 2)); then
+                    (unset -f git; cd ../other; echo '# mine' >> %s; git add -A
+                      git -c user.name=other -c user.email=other@localhost commit -q -m Meanwhile; git push -q origin main)
+                  fi
+                  command git "$@"
+                }; export -f git; export overtaken=0
+                """.formatted(before, file);
+        installation.run("echo staged > mine; git add mine");
+
+        assertThat(installation.run(overtakenTwice + RELEASE + "; [ $? = 1 ]")).contains(said);
+
+        assertThat(subjects(2)).contains("Meanwhile").first().asString().startsWith(newest);
+        assertThat(installation.running(CURRENT).startsWith("2.0.0")).isEqualTo(newest.equals("Meanwhile"));
+        assertThat(installation.git("status", "--porcelain")).isEqualTo("A  mine");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gitops/overlays/rolling/store/version.yaml", CURRENT + "/kustomization.yaml"})
+    void verdictIsNotAppliedToAReleaseThatSomebodyHasChanged(String file) throws Exception {
+        pushMeanwhile("echo '# mine' >> " + file);
 
         assertThat(installation.run(RELEASE + "; [ $? = 1 ]")).contains("somebody has changed the release");
 

@@ -51,7 +51,7 @@ class CanaryVerdictTest {
                         lacks + "ashlar_requests_total{outcome=\"error\"}"),
                 row("a renamed histogram", 200, p -> p.canaryRenames("latency"), lacks + "ashlar_request_latency"),
                 row("a renamed revision", 200, p -> p.canaryRenames("revision"), lacks + "ashlar_shard_revision"),
-                row("a spare store has no shard", 60, p -> p.canaryRenames("shard_"), GOOD),
+                row("one of three is no spare", 200, p -> p.canaryRenames("shard_"), lacks + "ashlar_shard_revision"),
                 row(
                         "no store has a shard",
                         200,
@@ -59,6 +59,13 @@ class CanaryVerdictTest {
                         "hold after 200 s, the metrics of store-0 lack"),
                 row("kubectl fails", 200, p -> p.state = "unknown", "hold after 200 s, kubectl cannot read"),
                 row("kubectl fails once", 90, p -> p.canaryIs("unknown", 20, 30), GOOD));
+    }
+
+    @Test
+    void aStoreIsASpareIfTheOthersHaveAllReplicas() throws Exception {
+        assertThat(judge(60, p -> p.canaryRenames("shard_"), "CANARY_REPLICATION_FACTOR=2")
+                        .getFirst())
+                .isEqualTo(GOOD);
     }
 
     @Test

@@ -69,7 +69,7 @@ class DemoTest {
 
     @Test
     void everythingThatIsMissingIsListedBeforeTheBuild() throws Exception {
-        Ended ended = run("KIND_VERSION=0.9.0 MEMORY=2147483648 INOTIFY=128 make demo STAMP=$work/stamp");
+        Ended ended = run("KIND_VERSION=0.9.0 MEMORY=2147483648 INOTIFY=128 make -j -k demo STAMP=$work/stamp");
 
         assertThat(ended.code()).isNotZero();
         assertThat(ended.text())

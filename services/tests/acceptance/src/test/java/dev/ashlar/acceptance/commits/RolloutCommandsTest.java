@@ -155,6 +155,9 @@ class RolloutCommandsTest {
         Map<String, String> environment =
                 Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString(), "PATH", Programs.pathWithAwk(directory, awk));
         assertThat(run(clone, environment, rolloutCommand("promote")).text()).contains("cannot read the pods");
+        Files.writeString(directory.resolve("pods"), "");
+        assertThat(run(clone, environment, rolloutCommand("promote")).text())
+                .contains("the step before is not done", "there is no pod of store");
         Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||False|CrashLoopBackOff\n");
 
         Ended ended = run(clone, environment, rolloutCommand("promote"));
@@ -170,7 +173,7 @@ class RolloutCommandsTest {
     void aLaterPushEndsTheWaitWellUnlessItChangesTheRollout() throws Exception {
         Map<String, String> environment =
                 Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString());
-        Files.writeString(directory.resolve("pods"), "");
+        Files.writeString(directory.resolve("pods"), "store-2||True|\n");
 
         colleagueEditsAfterNextPush("notes");
         Ended unrelated = run(clone, environment, rolloutCommand("release", "2.0.0"));
