@@ -160,9 +160,10 @@ final class ApiRows {
                     "/v1/keyspaces",
                     "",
                     "200",
-                    "\"quota_bytes\":0,\"requests_per_s\":0,\"full\":false}],\"problems\":[]}\n",
+                    "\"quota_bytes\":0,\"requests_per_s\":0,\"full\":false,\"state\":\"ready\",\"retention\":\"0\",",
                     "Accept",
                     "text/html"),
+            step("GET", "/v1/keyspaces", "", "200", "}],\"problems\":[]}\n"),
             // Keys of a keyspace. With several shards, default has other keys than /v1/kv.
             step("PUT", "/v1/keyspaces/default/kv/T/own", "1", "201", "\"shard\":0"),
             step("GET", "/v1/kv/T/own", "", "404 not_found", ""),
