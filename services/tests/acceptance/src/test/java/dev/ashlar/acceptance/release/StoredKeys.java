@@ -136,7 +136,8 @@ record StoredKeys(Http store, JsonNode expected) {
 
     private void checkResumedWatch(String base, JsonNode watch) {
         ArrayNode events = Http.JSON.createArrayNode();
-        String path = base + "/watch?prefix=" + watch.get("prefix").asText();
+        String path =
+                base + "/watch?prefix=" + URLEncoder.encode(watch.get("prefix").asText(), UTF_8);
         try (Stream<String> stream =
                 store.lines(path, "Last-Event-ID", watch.get("cursor").asText())) {
             String name = "";
