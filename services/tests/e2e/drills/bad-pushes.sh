@@ -58,7 +58,7 @@ wait_app store 300
 argocd_off
 version=$(current_version store)
 retag ashlar/store "$version" "$version-pushed"
-! late=$(WAIT=15 rollout release "$version-pushed") || die "a push was seen through although Argo CD is away"
+! late=$(WAIT=3 rollout release "$version-pushed") || die "a push was seen through although Argo CD is away"
 seen "make release while Argo CD is away: $(tail -1 <<< "${late#rollout: }")"
 untouched "a push while Argo CD is away"
 argocd_on

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # After `release` and `scale`, a switch to the other environment and back changes neither version nor size, and no
-# request fails. Needs nodes with zones, and pods that are spread over them.
+# request fails. The release can still be rolled back. Needs nodes with zones, and pods that are spread over them.
 client_up
 other=$([ "$ENVIRONMENT" = rolling ] && echo partitioned || echo rolling)
 if [ "$strategies" != environments ]; then
@@ -14,8 +14,7 @@ has_backup() { kn get cronjob backup --ignore-not-found -o name; }
 wanted=$(for i in 0 1 2 3; do printf '%s ' "store-$i=$REGISTRY/ashlar/store:$new"; done)
 
 load_start switch
-rollout release "$new" | tail -1
-[ "$ENVIRONMENT" = rolling ] || for _ in 1 0; do rollout promote | tail -1; done
+if [ "$ENVIRONMENT" = rolling ]; then rollout release "$new" | tail -1; else release_by_hand "$old" "$new"; fi
 rollout scale 4 | tail -1
 [ "$(stores)" = "$wanted" ] || die "before the switch: $(stores)"
 for to in "$other" "$ENVIRONMENT"; do
@@ -26,4 +25,5 @@ for to in "$other" "$ENVIRONMENT"; do
   seen "$to: still 4 stores on $new, Synced and Healthy $(ms_since "$began") after the command"
 done
 rollout scale 3 | tail -1
+roll_back_by_hand "$old"
 load_clean switch

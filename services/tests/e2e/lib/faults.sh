@@ -30,6 +30,21 @@ uncordon() { k uncordon "$1" > /dev/null; cordoned=''; }
 
 node_ready() { [ "$(k get node "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = "$2" ] || { echo "$1 is not yet Ready=$2"; return 1; }; }
 
+# Cuts the node of store-2 off under a load, and returns when Kubernetes has noticed. Writes must go on. Sets `node`.
+cut_off_store() { # LOAD
+  local before began
+  node=$(pod_field store-2 '{.spec.nodeName}')
+  client_elsewhere "$node"
+  load_start "$1" "$(pod_url store-2)" "$(pod_url store-1)" "$(pod_url store-0)"
+  stall_start "$1-shards" "$(pod_url store-1)" "$(pod_url store-0)"
+  before=$(in_client "wc -l < /tmp/$1.log") began=$(now_ms)
+  node_fault cut "$node" > /dev/null
+  eventually 120 "writes go on without $node" in_client "[ \$(grep -c ' 20' /tmp/$1.log) -gt $((before + 60)) ]"
+  seen "$node cut off; 60 more writes acknowledged within $(ms_since "$began")"
+  eventually 120 "$node is NotReady" node_ready "$node" Unknown
+  stall_stop "$1-shards"
+}
+
 node_exec() { # NODE COMMAND...
   local node=$1
   shift

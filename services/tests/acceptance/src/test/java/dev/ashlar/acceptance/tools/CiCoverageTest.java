@@ -59,9 +59,22 @@ class CiCoverageTest {
                 .map(file -> file.getFileName().toString().replace(".sh", ""))
                 .toList();
 
-        assertThat(words(steps, "^make .* DRILLS=(.*)"))
-                .as("the drills of .ci/parts")
-                .hasSameElementsAs(drills);
+        assertThat(drillsOfParts()).as("the drills of .ci/parts").hasSameElementsAs(drills);
+    }
+
+    @Test
+    void noDrillRunsInTwoParts() throws Exception {
+        List<String> drills = drillsOfParts();
+        drills.removeAll(List.of("first-sync", "upgrade")); // every part deploys, and upgrade has several releases
+
+        assertThat(drills).doesNotHaveDuplicates();
+    }
+
+    private static List<String> drillsOfParts() throws Exception {
+        assertThat(steps).as("all acts of the demo").contains("\nmake demo NATIVE=1 ON=test\n");
+        List<String> drills = words(steps, "^make e2e .* DRILLS=(.*)");
+        drills.addAll(words(Files.readString(ROOT.resolve("services/tests/e2e/demo")), "^plots=(.*)"));
+        return drills;
     }
 
     private static List<String> suitesThatRun() {
