@@ -2,6 +2,7 @@
 # The commands of docs/migrate-from-etcd.md, on a new default installation: it has tokens and no port for etcd's API.
 # The dry run names what is missing. Afterwards a pod reads and writes with its token at the printed endpoint.
 [ -x "${ETCD:-}" ] || { not_run "ETCD does not name the program etcd, with etcdctl beside it"; return 0; }
+[ -f services/tools/cli/target/ashlar.jar ] || { not_run "the command ashlar is not built (make build)"; return 0; }
 client_up
 plain=$(head_commit)
 uninstall
@@ -20,9 +21,12 @@ follow_guide() { # WORDS: runs that block, with its output in $work/said
 said() { grep -qF -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/said")"; }
 no_warnings() { follow_guide --dry-run; ! grep '^warning:' "$work/said"; }
 old_etcdctl() { "${ETCD%/*}/etcdctl" --endpoints "$OLD_ETCD" "$@"; }
-etcd_call() { # METHOD BODY EXPECTED: from the client pod
+post() { in_client "curl -sS -m 10 -H 'Authorization: ${3:-}' -d '$2' $endpoint/v3/$1"; } # PATH BODY [LOGIN]
+etcd_call() { # METHOD BODY EXPECTED: from the client pod, which logs in with the token as its password
   local response
-  response=$(in_client "curl -sS -m 10 -H 'Authorization: $token' -d '$2' $endpoint/v3/kv/$1")
+  response=$(post auth/authenticate "{\"name\":\"any\",\"password\":\"$token\"}")
+  [[ $response =~ \"token\":\ *\"([^\"]+) ]] || { echo "no login: $response"; return 1; }
+  response=$(post "kv/$1" "$2" "${BASH_REMATCH[1]}")
   [[ $response == *"$3"* ]] || { echo "$response"; return 1; }
 }
 forward_store() {
@@ -63,7 +67,10 @@ reinstall
   follow_guide 'make keyspace'
   follow_guide make-tokens
   token=$(sed -n 's/^shop: //p' "$work/said")
+  [ -n "$token" ] || die "make-tokens has printed no token for shop"
   wait_services
+  # The forwarded port ends with its pod.
+  kn rollout status statefulset/store --timeout=600s > /dev/null
   forward_store
   eventually 300 "a dry run without warnings" no_warnings
 
