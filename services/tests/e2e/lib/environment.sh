@@ -13,6 +13,8 @@ k() { kubectl "$@"; }
 kn() { kubectl -n "$namespace" "$@"; }
 ka() { kubectl -n argocd "$@"; }
 
+server_version() { k version -o json | sed -n '/serverVersion/,$s/.*"gitVersion": *"\([^"]*\)".*/\1/p'; }
+
 environment_up() {
   if [ -z "${KUBECONFIG:-}" ]; then
     [ -x "$TEST_TOOLS/cluster/cluster" ] || die "no cluster: set KUBECONFIG, REGISTRY, GIT_PUSH_URL and GIT_URL (docs/operations/install.md), or TEST_TOOLS to a folder with cluster/cluster and argocd/argocd; it is '${TEST_TOOLS}'"
@@ -46,7 +48,7 @@ environment_up() {
   fi
   : "${REGISTRY:?set REGISTRY to where pods pull images from}" "${GIT_PUSH_URL:=$GIT_URL}"
   CLIENT_IMAGE=${CLIENT_IMAGE:-docker.io/curlimages/curl:8.16.0}
-  kubernetes_version=$(k version -o json | sed -n '/serverVersion/,$s/.*"gitVersion": *"\([^"]*\)".*/\1/p')
+  kubernetes_version=$(server_version)
   say "cluster: Kubernetes $kubernetes_version, $(k get nodes --no-headers | wc -l) nodes"
 }
 

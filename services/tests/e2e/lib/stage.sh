@@ -75,6 +75,9 @@ context_up() { # CONTEXT
     ka get applications.argoproj.io,appprojects.argoproj.io ashlar ashlar-root coordinator store --ignore-not-found -o name) ||
     die "$1 cannot be reached, or has no Argo CD; nothing was changed"
   [ -z "$taken" ] || die "$1 has ${taken//$'\n'/, }, which the demo would delete; nothing was changed"
+  if [[ $acts == *2* && $(server_version) =~ ^v1\.35\.[0-3]([^0-9]|$) ]]; then
+    die "Kubernetes 1.35.0 to 1.35.3 do not replace a broken pod after a rollback, which act 2 needs. Play ACT=1 or ACT=3 on $1; nothing was changed"
+  fi
   GIT_IMAGE=${GIT_IMAGE:-$(argocd_image)} || die "set GIT_IMAGE to an image with sh and git; nothing was changed"
   stage_down=context_down
   repository_up "$GIT_IMAGE"

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.acceptance.commits.Programs.Ended;
@@ -42,6 +43,7 @@ class DemoTest {
               "kind load image-archive $3") [ "$KIND_CLUSTER_NAME" = ashlar-demo ] && cat "$3" >> "$work/loaded" ;;
               "kind load image-archive --name ashlar-demo $5") cat "$5" >> "$work/loaded" ;;
               'kubectl version --client') echo 'Client Version: v1.34.3' ;;
+              'kubectl version -o json') printf '"serverVersion": {\\n"gitVersion": "%s"\\n' "${SERVER:-v1.34.3}" ;;
               kubectl*) [ "$KUBECONFIG" = "$work/kubeconfig" ] ;;
               mvn*image.build=true*executable-name=docker)
                 printf "registry.example/ashlar/%s:$TAG\\n" store coordinator > "$work/images.known" ;;
@@ -116,6 +118,21 @@ class DemoTest {
                     .contains("kind: StatefulSet")
                     .doesNotContain("kind: NetworkPolicy");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"v1.35.0, 2, true", "v1.35.3-gke.1, 1 2 3, true", "v1.35.0, 1, false", "v1.35.10, 2, false"})
+    void act2RefusesAKubernetesThatKeepsABrokenPod(String version, String acts, boolean isRefused) throws Exception {
+        Ended ended = run(LIBRARY + """
+                export SERVER=%s KUBECONFIG=$work/kubeconfig
+                acts='%s' REGISTRY=registry.example IMAGES=ready
+                context_up mine
+                """.formatted(version, acts));
+
+        assertThat(ended.code()).as(ended.text()).isEqualTo(isRefused ? 1 : 0);
+        assertThat(ended.text().contains("which act 2 needs")).isEqualTo(isRefused);
+        assertThat(Files.readString(work.resolve("calls")).contains("create namespace"))
+                .isEqualTo(!isRefused);
     }
 
     @ParameterizedTest

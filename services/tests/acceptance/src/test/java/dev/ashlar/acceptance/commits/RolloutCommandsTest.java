@@ -31,6 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * reason before they change anything.
  */
 class RolloutCommandsTest {
+    private static final String READY_PODS = "store-0||True|\nstore-1||True|\nstore-2||True|\n";
+
     @TempDir
     Path directory;
 
@@ -137,11 +139,12 @@ class RolloutCommandsTest {
         refused("follows environment 'rolling'", "switch", "stopped");
     }
 
-    @Test
-    void argoCdThatCannotBeAskedHoldsUnlessForced() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0", "false"})
+    void argoCdThatCannotBeAskedHoldsUnlessForced(String force) throws Exception {
         rollout("release", "2.0.0");
 
-        Ended ended = run(clone, Map.of("WAIT", "0", "KUBECTL", "false"), rolloutCommand("promote"));
+        Ended ended = run(clone, Map.of("WAIT", "0", "KUBECTL", "false", "FORCE", force), rolloutCommand("promote"));
 
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.text()).contains("FORCE=1");
@@ -158,13 +161,17 @@ class RolloutCommandsTest {
         Files.writeString(directory.resolve("pods"), "");
         assertThat(run(clone, environment, rolloutCommand("promote")).text())
                 .contains("the step before is not done", "there is no pod of store");
-        Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||False|CrashLoopBackOff\n");
+        Files.writeString(directory.resolve("pods"), "store-0||True|\nstore-1||True|\n");
+        assertThat(run(clone, environment, rolloutCommand("promote")).text())
+                .contains("the step before is not done", "store-2 is missing");
+        Files.writeString(
+                directory.resolve("pods"), "store-0||True|\nstore-1||True|\nstore-2||False|CrashLoopBackOff\n");
 
         Ended ended = run(clone, environment, rolloutCommand("promote"));
 
         assertThat(ended.text()).contains("the step before is not done", "store-2: CrashLoopBackOff");
         assertThat(overlay()).contains("partition: 2");
-        Files.writeString(directory.resolve("pods"), "store-1||True|\nstore-2||True|\n");
+        Files.writeString(directory.resolve("pods"), READY_PODS);
         assertThat(run(clone, environment, rolloutCommand("promote")).text()).contains("done: store 2.0.0");
         assertThat(overlay()).contains("partition: 1");
     }
@@ -173,7 +180,7 @@ class RolloutCommandsTest {
     void aLaterPushEndsTheWaitWellUnlessItChangesTheRollout() throws Exception {
         Map<String, String> environment =
                 Map.of("WAIT", "30", "KUBECTL", fakeKubectl().toString());
-        Files.writeString(directory.resolve("pods"), "store-2||True|\n");
+        Files.writeString(directory.resolve("pods"), READY_PODS);
 
         colleagueEditsAfterNextPush("notes");
         Ended unrelated = run(clone, environment, rolloutCommand("release", "2.0.0"));
