@@ -3,6 +3,7 @@ package dev.ashlar.cli.migrate;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.protobuf.KeyspaceSetup;
@@ -21,6 +23,7 @@ import static dev.ashlar.common.protobuf.ProtoWriter.field;
 import static dev.ashlar.common.protobuf.ProtoWriter.flag;
 import static dev.ashlar.common.protobuf.ProtoWriter.joined;
 import static dev.ashlar.common.protobuf.ProtoWriter.number;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A keyspace behind {@code POST /v1/keyspaces/{name}/copy}. The field numbers are those of state.proto. */
 final class KeyspaceTarget implements Target {
@@ -124,6 +127,35 @@ final class KeyspaceTarget implements Target {
             return new Page(progress(status.message(3)).position(), keys);
         } catch (IOException malformed) {
             throw notUnderstood(response);
+        }
+    }
+
+    @Override
+    public Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException {
+        String from = new String(last, UTF_8);
+        String first = path + "/kv?limit=1000" + (from.isEmpty() ? "" : "&from=" + Paths.encoded(from));
+        List<KeyValue> keys = new ArrayList<>();
+        for (String next = first; ; ) {
+            Answer response = stores.send(Call.get(next));
+            if (response.status() == 403) {
+                return Optional.empty();
+            }
+            if (!response.ok()) {
+                throw Problem.of(response);
+            }
+            JsonValue page = JsonValue.of(response);
+            for (JsonValue item : page.path("items")) {
+                String key = item.path("key").asText();
+                long revision = item.path("revision").asLong();
+                byte[] value = Base64.getDecoder().decode(item.path("value").asText());
+                if (!key.equals(from)) {
+                    keys.add(new KeyValue(key.getBytes(UTF_8), revision, revision, 0, value, 0));
+                }
+            }
+            if (!keys.isEmpty() || !page.path("cursor").isText()) {
+                return Optional.of(keys);
+            }
+            next = first + "&cursor=" + Paths.encoded(page.path("cursor").asText());
         }
     }
 

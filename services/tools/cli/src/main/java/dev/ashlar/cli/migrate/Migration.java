@@ -193,8 +193,8 @@ public final class Migration implements AutoCloseable {
         boolean hasEndedLeases = checkUnmoved(revision);
         if (!isConfirmed) {
             throw refused("etcd has no later write, but it may not be the one that was migrated: the keyspace "
-                    + target.name() + " has none of its keys left, or the stores run an older release that cannot"
-                    + " compare them. Nothing was changed. Check --from.");
+                    + target.name() + " has none of its keys left, or the stores run release 0.2.0, which cannot"
+                    + " list them for a comparison. Nothing was changed. Check --from, or upgrade the stores.");
         }
         return new Result(revision, Optional.empty(), hasEndedLeases, checkReadiness(0));
     }

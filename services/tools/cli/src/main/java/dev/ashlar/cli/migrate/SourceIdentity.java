@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -16,9 +17,18 @@ import dev.ashlar.cli.ExitCode;
  * peer URLs and its cluster token, so all etcds with default settings share one.
  */
 final class SourceIdentity {
-    private final Source source;
+    /** What the stores report of each key of the copy. */
+    private enum Evidence {
+        ALL_FIELDS,
+        /** From the HTTP API: stores of release 0.2.0 have no other way to read an open keyspace. */
+        VALUE_AND_REVISION,
+        /** The same for {@code default}, whose revisions in the HTTP API may not be etcd's. */
+        VALUE
+    }
+
     private final Target target;
     private final long revision;
+    private final Evidence evidence;
     private final String advice;
 
     private final Deque<KeyValue> copies = new ArrayDeque<>();
@@ -28,10 +38,10 @@ final class SourceIdentity {
     /** A key of etcd that the keyspace lacks. */
     private Optional<KeyValue> missing = Optional.empty();
 
-    private SourceIdentity(Source source, Target target, long revision, String advice) {
-        this.source = source;
+    private SourceIdentity(Target target, long revision, Evidence evidence, String advice) {
         this.target = target;
         this.revision = revision;
+        this.evidence = evidence;
         this.advice = advice;
     }
 
@@ -39,7 +49,7 @@ final class SourceIdentity {
     static void checkUnfinished(Source source, Target target, long revision) throws InterruptedException {
         Optional<Source.Page> first = source.keysAfter(new byte[0], revision);
         if (first.isPresent()) {
-            new SourceIdentity(source, target, revision, "Check --from, or discard the copy with --abort.")
+            new SourceIdentity(target, revision, Evidence.ALL_FIELDS, "Check --from, or discard the copy with --abort.")
                     .compare(first.get());
         }
     }
@@ -47,16 +57,21 @@ final class SourceIdentity {
     /**
      * Fails if a keyspace that was opened at a revision contradicts this etcd.
      *
-     * @return false if nothing is left to compare, since clients have deleted the keys or etcd has compacted them
+     * @return false if nothing is left to compare, since clients have deleted the keys or etcd has compacted them, or if
+     *     older stores report too little
      */
     static boolean confirmOpened(Source source, Target target, long revision) throws InterruptedException {
+        Evidence evidence = evidence(target, revision);
         SourceIdentity check =
-                new SourceIdentity(source, target, revision, "Check --from, or migrate into a new keyspace.");
+                new SourceIdentity(target, revision, evidence, "Check --from, or migrate into a new keyspace.");
         if (source.revision() < revision) {
             throw check.another("etcd has not reached that revision");
         }
-        // Stores of release 0.2.0 do not read an open keyspace, and report no position.
-        if (target.keysAfter(new byte[0]).position().revision() != revision) {
+        if (evidence != Evidence.ALL_FIELDS && target.listedAfter(new byte[0]).isEmpty()) {
+            return false;
+        }
+        // Without revisions, a client's write looks like the value of another etcd.
+        if (evidence == Evidence.VALUE && !isUnchanged(target, revision)) {
             return false;
         }
         for (byte[] last = {}; ; ) {
@@ -70,10 +85,25 @@ final class SourceIdentity {
             }
             last = page.get().keys().getLast().key();
         }
-        if (check.missing.isPresent() && target.status(0).keyspaceRevision() == revision) {
+        if (check.missing.isPresent() && isUnchanged(target, revision)) {
+            if (evidence != Evidence.ALL_FIELDS) {
+                return false; // The list may have omitted the key.
+            }
             throw check.another("the key " + check.missing.get().name() + " is missing in the copy");
         }
         return check.hasMatch || check.missing.isEmpty();
+    }
+
+    private static Evidence evidence(Target target, long revision) throws InterruptedException {
+        // Stores of release 0.2.0 report no position for an open keyspace.
+        if (target.keysAfter(new byte[0]).position().revision() == revision) {
+            return Evidence.ALL_FIELDS;
+        }
+        return target.name().equals("default") ? Evidence.VALUE : Evidence.VALUE_AND_REVISION;
+    }
+
+    private static boolean isUnchanged(Target target, long revision) throws InterruptedException {
+        return target.status(0).keyspaceRevision() == revision;
     }
 
     private void compare(Source.Page page) throws InterruptedException {
@@ -81,7 +111,7 @@ final class SourceIdentity {
         page.keys().forEach(key -> originals.put(ByteBuffer.wrap(key.key()), key));
         while (hasCopyIn(page)) {
             KeyValue copy = copies.remove();
-            if (copy.createRevision() <= revision) {
+            if (evidence == Evidence.VALUE || copy.createRevision() <= revision) {
                 compare(copy, Optional.ofNullable(originals.remove(ByteBuffer.wrap(copy.key()))));
             }
         }
@@ -91,19 +121,34 @@ final class SourceIdentity {
     private void compare(KeyValue copy, Optional<KeyValue> found) {
         KeyValue original =
                 found.orElseThrow(() -> another("the key " + copy.name() + " is in the copy, but not in etcd"));
-        // Of a key that has changed since, only the creation is left to compare.
-        Optional<String> field = copy.modRevision() <= revision || copy.createRevision() != original.createRevision()
-                ? original.difference(copy)
-                : Optional.empty();
+        Optional<String> field = difference(original, copy);
         if (field.isPresent()) {
             throw another("the key " + copy.name() + " has another " + field.get() + " in the copy");
         }
         hasMatch = true;
     }
 
+    private Optional<String> difference(KeyValue original, KeyValue copy) {
+        if (evidence == Evidence.ALL_FIELDS) {
+            // Of a key that has changed since, only the creation is left to compare.
+            return copy.modRevision() <= revision || copy.createRevision() != original.createRevision()
+                    ? original.difference(copy)
+                    : Optional.empty();
+        }
+        if (!Arrays.equals(original.value(), copy.value())) {
+            return Optional.of("value");
+        }
+        return evidence == Evidence.VALUE || original.modRevision() == copy.modRevision()
+                ? Optional.empty()
+                : Optional.of("revision");
+    }
+
     private boolean hasCopyIn(Source.Page page) throws InterruptedException {
         if (copies.isEmpty() && hasMoreCopies) {
-            copies.addAll(target.keysAfter(lastCopy).keys());
+            copies.addAll(
+                    evidence == Evidence.ALL_FIELDS
+                            ? target.keysAfter(lastCopy).keys()
+                            : target.listedAfter(lastCopy).orElse(List.of()));
             hasMoreCopies = !copies.isEmpty();
             lastCopy = hasMoreCopies ? copies.getLast().key() : lastCopy;
         }
@@ -115,10 +160,10 @@ final class SourceIdentity {
                                 <= 0);
     }
 
-    private CliException another(String evidence) {
+    private CliException another(String reason) {
         return new CliException(
                 ExitCode.REFUSED,
-                "the keyspace " + target.name() + " is not a copy of this etcd at revision " + revision + ": "
-                        + evidence + ". Another etcd may have the same cluster ID. Nothing was changed. " + advice);
+                "the keyspace " + target.name() + " is not a copy of this etcd at revision " + revision + ": " + reason
+                        + ". Another etcd may have the same cluster ID. Nothing was changed. " + advice);
     }
 }

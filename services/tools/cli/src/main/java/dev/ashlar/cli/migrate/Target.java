@@ -73,6 +73,12 @@ interface Target {
     Page keysAfter(byte[] last) throws InterruptedException;
 
     /**
+     * The next keys of an open keyspace as the HTTP API lists them; none at the end. A list omits binary and long keys, and has
+     * only the value and one revision of the others. Empty if etcd's logins close the HTTP API.
+     */
+    Optional<List<KeyValue>> listedAfter(byte[] last) throws InterruptedException;
+
+    /**
      * Opens the keyspace, unless the copy is at another position or has another number of leases.
      *
      * @param auth see {@link Accounts#encoded}

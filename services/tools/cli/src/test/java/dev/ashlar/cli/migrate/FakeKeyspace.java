@@ -2,10 +2,12 @@ package dev.ashlar.cli.migrate;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -19,6 +21,11 @@ final class FakeKeyspace implements Target {
     final NavigableMap<String, KeyValue> keys = new TreeMap<>();
     final Map<Long, Long> leases = new HashMap<>();
     State state = State.MISSING;
+    String name = "team-a";
+    /** Whether the stores run release 0.2.0, which reads an open keyspace only by the HTTP API. */
+    boolean isOlder;
+
+    boolean requiresLogins;
     long ownRevision = 1;
     long quotaBytes;
     KeyspaceSetup setup = new KeyspaceSetup(99, true, "http://team-a.ashlar.svc:2379", "", false, false, 1 << 30, true);
@@ -30,7 +37,7 @@ final class FakeKeyspace implements Target {
 
     @Override
     public String name() {
-        return "team-a";
+        return name;
     }
 
     @Override
@@ -41,7 +48,7 @@ final class FakeKeyspace implements Target {
 
     @Override
     public Optional<KeyspaceSetup> setup() {
-        return Optional.of(setup);
+        return isOlder ? Optional.empty() : Optional.of(setup);
     }
 
     @Override
@@ -97,11 +104,26 @@ final class FakeKeyspace implements Target {
 
     @Override
     public Page keysAfter(byte[] last) {
-        return new Page(
-                progress.position(),
-                keys.tailMap(new String(last, StandardCharsets.UTF_8), false).values().stream()
-                        .limit(2)
-                        .toList());
+        return isOlder && state == State.CUT_OVER
+                ? new Page(new Position(0, 0), List.of())
+                : new Page(progress.position(), after(last).limit(2).toList());
+    }
+
+    @Override
+    public Optional<List<KeyValue>> listedAfter(byte[] last) {
+        List<KeyValue> listed = after(last)
+                .filter(key -> key.key().length <= 1024)
+                .map(key -> {
+                    long revision = key.modRevision() + (name.equals("default") ? 1_000 : 0);
+                    return new KeyValue(key.key(), revision, revision, 0, key.value(), 0);
+                })
+                .limit(2)
+                .toList();
+        return requiresLogins ? Optional.empty() : Optional.of(listed);
+    }
+
+    private Stream<KeyValue> after(byte[] last) {
+        return keys.tailMap(new String(last, StandardCharsets.UTF_8), false).values().stream();
     }
 
     @Override
