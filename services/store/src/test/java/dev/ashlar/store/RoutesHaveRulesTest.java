@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.http.AccessRoute;
+import dev.ashlar.store.api.AccessRoute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

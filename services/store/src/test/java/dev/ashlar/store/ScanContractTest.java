@@ -17,7 +17,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.Test;
 
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.RouteSupport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

@@ -27,7 +27,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
-import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.kv.KvView;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.replica.Replica;

@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.Resources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,9 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.KeyspaceDirectory;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.RouteSupport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -21,7 +25,7 @@ import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.kv.command.KeyspaceRef;
@@ -163,11 +167,8 @@ public class KeyScopes {
         }
         boolean isShort =
                 AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
-        try {
-            memory.atEnd(isShort ? load.httpRequest() : load.stream());
-        } catch (EtcdException beyondLimits) {
-            throw overloaded(path.keyspace());
-        }
+        Optional<Runnable> end = isShort ? load.tryHttpRequest() : load.tryHttpStream();
+        memory.atEnd(end.orElseThrow(() -> overloaded(path.keyspace())));
     }
 
     private static boolean isForwardedRead(HttpServerRequest request, KeyspacePath path) {

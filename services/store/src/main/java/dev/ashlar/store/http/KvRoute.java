@@ -1,5 +1,9 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Fences;
+import dev.ashlar.store.api.BodyReader;
+import dev.ashlar.store.api.Bodies;
 import java.util.Optional;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;

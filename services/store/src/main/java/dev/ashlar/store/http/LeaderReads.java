@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.Headers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

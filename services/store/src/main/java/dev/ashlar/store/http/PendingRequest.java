@@ -1,5 +1,7 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.Fences;
+import dev.ashlar.store.api.Headers;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -1,5 +1,8 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.RequestMetrics;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Headers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

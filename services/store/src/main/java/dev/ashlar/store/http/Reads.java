@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.Headers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.api.Headers;
 import java.util.List;
 
 import io.vertx.core.MultiMap;

@@ -1,5 +1,6 @@
 /**
- * The HTTP API of a store: requests for one key, and what all routes share.
+ * The HTTP API of a store: requests for one key, and what all routes for keys share. What etcd's API needs too is in
+ * {@link dev.ashlar.store.api}.
  *
  * <p>The way of a request: {@link dev.ashlar.store.http.KvRoute} parses it and refuses what is not valid, then
  * {@link dev.ashlar.store.http.Writes} or {@link dev.ashlar.store.http.Reads} serves it through the

@@ -1,5 +1,10 @@
 package dev.ashlar.store.legacy;
 
+import dev.ashlar.store.kv.KvReader;
+import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.etcd.proto.CompactionRequest;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import java.util.Optional;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -26,13 +31,25 @@ public final class OldRevisions {
 
     private final Deque<Mark> marks = new ArrayDeque<>();
 
+    /** The compaction that is {@link #due}. None at data format 4. */
+    public Optional<KeyspaceCommand.Builder> compaction(KvReader shard, boolean isCleaning, long nowMs) {
+        return shard.keyspaces()
+                .get(Keyspaces.DEFAULT)
+                .filter(seen -> seen.isJoined() && !shard.keyTable().exists())
+                .map(seen -> due(seen, isCleaning, nowMs))
+                .filter(revision -> revision > 0)
+                .map(revision -> KeyspaceCommand.newBuilder()
+                        .setKeyspace(Keyspaces.DEFAULT)
+                        .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
+    }
+
     /**
      * Returns the revision to compact to, each only once; 0 for none.
      *
      * @param isCleaning whether the last compaction is still being cleaned up. The next one waits: it would start the cleaning
      *     at the first key again, and under steady writes the last keys would never be reached
      */
-    public long due(Seen keyspace, boolean isCleaning, long nowMs) {
+    long due(Seen keyspace, boolean isCleaning, long nowMs) {
         Mark now = new Mark(nowMs, keyspace.revision(), keyspace.bytes());
         if (marks.isEmpty() || marks.getLast().isOlderBy(MARKS, now)) {
             marks.add(now);

@@ -33,7 +33,7 @@ import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.etcd.EtcdPort;
 import dev.ashlar.store.http.ConnectionDrain;
-import dev.ashlar.store.http.RecentLoad;
+import dev.ashlar.store.api.RecentLoad;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.membership.OwnStop;

@@ -110,16 +110,7 @@ final class KeyspaceRound {
         }
         boolean isCleaning =
                 due.stream().anyMatch(command -> command.getKeyspace() == Keyspaces.DEFAULT && command.hasCleaning());
-        long oldRevision = keyspaces
-                .get(Keyspaces.DEFAULT)
-                .filter(seen -> seen.isJoined() && !replica.kv().keyTable().exists())
-                .map(seen -> old.due(seen, isCleaning || pending.containsKey(Keyspaces.DEFAULT), nowMs))
-                .orElse(0L);
-        if (oldRevision > 0) {
-            due.add(KeyspaceCommand.newBuilder()
-                    .setKeyspace(Keyspaces.DEFAULT)
-                    .setCompaction(CompactionRequest.newBuilder().setRevision(oldRevision)));
-        }
+        old.compaction(replica.kv(), isCleaning || pending.containsKey(Keyspaces.DEFAULT), nowMs).ifPresent(due::add);
         return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
     }
 

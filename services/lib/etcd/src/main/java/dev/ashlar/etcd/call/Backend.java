@@ -9,7 +9,7 @@ import io.vertx.core.Future;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;

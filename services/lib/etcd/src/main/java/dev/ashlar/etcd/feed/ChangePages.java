@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.feed;
 
+import dev.ashlar.etcd.call.EtcdLoad;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -20,7 +21,7 @@ import io.vertx.core.impl.ContextInternal;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.mvcc.ChangeQuery;
 import dev.ashlar.mvcc.Changes;
 
@@ -142,7 +143,7 @@ public final class ChangePages {
 
     private Future<Reservation> reserve(long bytes) {
         // The wait is for all readers of the page, so no single client ends it.
-        return load.reserve(
+        return EtcdLoad.reserve(load, 
                 Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future());
     }
 

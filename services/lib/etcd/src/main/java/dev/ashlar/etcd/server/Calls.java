@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import dev.ashlar.etcd.call.EtcdLoad;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -11,7 +12,7 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.AlarmRequest;
 import dev.ashlar.etcd.proto.AuthDisableRequest;
 import dev.ashlar.etcd.proto.AuthEnableRequest;
@@ -68,7 +69,7 @@ final class Calls {
             Checks.check(request);
             Runnable end = begin(method, request);
             Future<byte[]> response = isLimited(request)
-                    ? backend.load().withinLimit(() -> run(method, request, caller))
+                    ? EtcdLoad.withinLimit(backend.load(), () -> run(method, request, caller))
                     : run(method, request, caller);
             return response.onComplete(done -> end.run());
         } catch (EtcdException refused) {

@@ -8,7 +8,7 @@ import io.vertx.core.Context;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.watch.WatchStream;
 import dev.ashlar.mvcc.EtcdError;
 

@@ -5,7 +5,7 @@ import java.util.Queue;
 
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.mvcc.EtcdError;

@@ -10,7 +10,7 @@ import io.vertx.core.Context;
 
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.feed.Page;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import dev.ashlar.etcd.call.EtcdLoad;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyValue;
@@ -73,7 +74,7 @@ final class MemoryBackend implements Backend {
     }
 
     MemoryBackend(Budget budget) throws IOException {
-        load = Load.ofStore(budget).ofKeyspace(0);
+        load = EtcdLoad.ofStore(budget).ofKeyspace(0);
         pages = new ChangePages(load, this::read);
         keyspace = MvccKeyspace.open(table, 0);
     }

@@ -52,7 +52,7 @@ public final class Compactions {
         }
     }
 
-    private final StateDatabase database;
+    private final LiveDatabase database;
     private final Compactor compactor;
     private final Path directory;
 
@@ -65,7 +65,7 @@ public final class Compactions {
     /** Belongs to the compactor's thread. */
     private long nextWarningNanos = System.nanoTime();
 
-    Compactions(StateDatabase database, Compactor compactor, Path directory) {
+    Compactions(LiveDatabase database, Compactor compactor, Path directory) {
         this.database = database;
         this.compactor = compactor;
         this.directory = directory;

@@ -29,7 +29,7 @@ import dev.ashlar.raft.StateMachine;
  *   <li>All data is in the default column family. The first byte of a key is its type: {@code 'm'} belongs to this
  *       class ({@link StateFormat}), every other byte to the subclass.
  *   <li>Readers on any thread may meet a database that is being closed, or replaced by a snapshot.
- *       {@link StateDatabase} makes them wait or fail, because a native call on a closed database would crash the
+ *       {@link LiveDatabase} makes them wait or fail, because a native call on a closed database would crash the
  *       process.
  *   <li>Damaged data, for example a block with a wrong checksum, fails the call that reads it and is remembered:
  *       {@link #damage()}.
@@ -46,6 +46,7 @@ public abstract class RocksStateMachine implements StateMachine {
      */
     private static final int TURN_BYTES_MAX = 4 << 20;
 
+    private final LiveDatabase live;
     private final StateDatabase database;
     private final TurnBatch batch = new TurnBatch();
     private final Map<ByteKey, Optional<byte[]>> turnValues = new HashMap<>();
@@ -67,11 +68,12 @@ public abstract class RocksStateMachine implements StateMachine {
 
     /** For a subclass whose states begin with one version, and get a newer one by {@link #raiseFormat}. */
     protected RocksStateMachine(RocksResources resources, Path directory, int firstVersion, int newestVersion) {
-        this.database = new StateDatabase(
+        this.live = new LiveDatabase(
                 resources,
                 new StateDirectory(directory),
                 new StateFormat(firstVersion, newestVersion),
                 index -> applied = index);
+        this.database = new StateDatabase(live);
     }
 
     // ---- implemented by the subclass
@@ -98,11 +100,11 @@ public abstract class RocksStateMachine implements StateMachine {
     /** Opens the database. Must be called once, at the end of the subclass's constructor. */
     protected final void open() throws IOException {
         try {
-            database.open();
+            live.open();
             load();
             afterWrite();
         } catch (IOException | RuntimeException e) {
-            database.abandon();
+            live.abandon();
             throw e;
         }
     }
@@ -154,6 +156,10 @@ public abstract class RocksStateMachine implements StateMachine {
     public interface Walk<T> {
         /** Must not call the state machine, because the scan runs inside the guard. */
         T walk(RocksIterator iterator) throws IOException;
+    }
+
+    final LiveDatabase live() {
+        return live;
     }
 
     /** The database, for reads of written data. */
@@ -279,7 +285,7 @@ public abstract class RocksStateMachine implements StateMachine {
     }
 
     private boolean isWritten() {
-        return database.durability().writtenIndex() == applied;
+        return live.durability().writtenIndex() == applied;
     }
 
     @Override
@@ -300,12 +306,12 @@ public abstract class RocksStateMachine implements StateMachine {
         beforeWrite();
         batch.put(StateFormat.APPLIED, Numbers.toBytes(index));
         try {
-            if (!database.write(batch, index, mayWait)) {
+            if (!live.write(batch, index, mayWait)) {
                 return false;
             }
         } catch (RocksDBException e) {
             outcomes.reportUnknown();
-            throw database.fault("write", e);
+            throw live.fault("write", e);
         }
         batch.clear();
         turnValues.clear();
@@ -317,38 +323,38 @@ public abstract class RocksStateMachine implements StateMachine {
 
     @Override
     public final long durableIndex() {
-        return database.durability().durableIndex();
+        return live.durability().durableIndex();
     }
 
     @Override
     public final void requestFlush() {
-        database.requestFlush();
+        live.requestFlush();
     }
 
     // ---- snapshots
 
     @Override
     public final SnapshotFiles snapshot() throws IOException {
-        return database.snapshot();
+        return live.snapshot();
     }
 
     @Override
     public final boolean hasSpaceToInstall() {
-        return database.hasRoomToOpen();
+        return live.hasRoomToOpen();
     }
 
     @Override
     public final boolean isReadyToInstall() {
-        return database.quiet();
+        return live.quiet();
     }
 
     @Override
     public final void install(Path received) throws IOException {
         endOfTurn();
-        database.replace(received);
+        live.replace(received);
         load();
         afterWrite();
-        database.removeReplaced();
+        live.removeReplaced();
     }
 
     // ---- comparison of replicas
@@ -379,7 +385,7 @@ public abstract class RocksStateMachine implements StateMachine {
 
     @Override
     public final void close() throws IOException {
-        if (database.close()) {
+        if (live.close()) {
             outcomes.reportUnknown();
         }
     }

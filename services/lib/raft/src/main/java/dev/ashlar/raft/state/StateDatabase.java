@@ -29,244 +29,25 @@ import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.SnapshotFiles;
 
 /**
- * RocksDB database of one state machine. This class and its parts make every native call on the database.
- *
- * <ol>
- *   <li>A call on a closed database would crash the process. Every call is therefore made inside the {@link #guard},
- *       and opening, replacing and closing need exclusive access.
- *   <li>{@link #durability()} tells which entries are written, and which of them would survive a crash.
- *   <li>Damaged data fails the call that reads it and is remembered: {@link #damage()}.
- * </ol>
- *
- * <p>Any thread may read, flush and take snapshots. {@link #open}, {@link #write}, {@link #replace} and {@link #close}
- * are for the state machine, which calls one of them at a time.
+ * Reads of the database of one state machine: rows, scans and views. Any thread. A read fails with an {@link IOException} when the
+ * {@link LiveDatabase} is closed or damaged.
  */
 public final class StateDatabase {
-    private static final Logger LOG = LoggerFactory.getLogger(StateDatabase.class);
+    private final LiveDatabase live;
+    private final DatabaseGuard guard;
 
-    /** More than RocksDB writes when it opens a database, and less than the log leaves free by default. */
-    private static final long OPENING_BYTES = 1 << 20;
-
-    private static final long FLUSH_AGAIN_S = 5;
-
-    private final RocksResources resources;
-    private final StateDirectory directory;
-    private final StateFormat format;
-    private final LongConsumer openedAt;
-    private final Compactions compactions;
-    private final DatabaseGuard guard = new DatabaseGuard();
-    private final OpenViews views = new OpenViews(guard);
-    private final Durability durability = new Durability();
-    private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    private final WriteOptions noStallOptions =
-            new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
-    private final ReadOptions readOptions = new ReadOptions();
-    private final ReadOptions coldReadOptions = new ReadOptions().setFillCache(false);
-    private final AtomicBoolean flushRequested = new AtomicBoolean();
-    private final AtomicLong snapshotNumber = new AtomicLong();
-
-    /** Null when closed. Guarded by {@link #guard}. */
-    private RocksDB db;
-
-    /**
-     * Random id of the opened database, because each database counts its file names separately. Guarded by
-     * {@link #guard}.
-     */
-    private long origin;
-
-    private volatile String damage = "";
-
-    /**
-     * @param openedAt receives the index of a database that was opened or has replaced another, before any reader can
-     *     use it
-     */
-    StateDatabase(RocksResources resources, StateDirectory directory, StateFormat format, LongConsumer openedAt) {
-        this.resources = resources;
-        this.directory = directory;
-        this.format = format;
-        this.openedAt = openedAt;
-        this.compactions = new Compactions(this, resources.compactor(), directory.live());
+    StateDatabase(LiveDatabase live) {
+        this.live = live;
+        this.guard = live.guard();
     }
-
-    // ---- opening and closing
-
-    /**
-     * Recovers one complete state after a crash and opens it. If this method or a following step fails, call
-     * {@link #abandon}.
-     *
-     * @throws StateDiskFullException when the disk has too little space to open it; retry later
-     */
-    void open() throws IOException {
-        directory.recover();
-        // Each failed attempt would leave files on the full disk.
-        if (!hasRoomToOpen()) {
-            throw new StateDiskFullException(
-                    "less than " + (OPENING_BYTES >> 10) + " KiB of disk space are free, too little to open "
-                            + directory.live(),
-                    null);
-        }
-        long stamp = guard.enterAlone();
-        try {
-            openLocked();
-            compactions.start();
-        } finally {
-            guard.leaveAlone(stamp);
-        }
-    }
-
-    private void openLocked() throws IOException {
-        Path path = directory.live();
-        RocksDB opened;
-        try {
-            opened = RocksDB.open(resources.options(), path.toString());
-        } catch (RocksDBException e) {
-            throw StateFaults.cannotOpen(path, e);
-        }
-        try {
-            long index = format.adopt(opened, path, writeOptions);
-            openedAt.accept(index);
-            durability.opened(index);
-            db = opened;
-            origin = UUID.randomUUID().getMostSignificantBits();
-        } catch (RocksDBException e) {
-            opened.close();
-            throw StateFaults.cannotOpen(path, e);
-        } catch (IOException e) {
-            opened.close();
-            throw e;
-        }
-    }
-
-    /** Frees all resources after a failed start of the state machine. */
-    void abandon() {
-        compactions.stop();
-        long stamp = guard.enterAlone();
-        try {
-            if (db != null) {
-                db.close();
-                db = null;
-            }
-            freeOptions();
-        } finally {
-            guard.leaveAlone(stamp);
-        }
-    }
-
-    /** Whether the disk has enough space for the files that opening a database writes. */
-    boolean hasRoomToOpen() {
-        return directory.live().getParent().toFile().getUsableSpace() >= OPENING_BYTES;
-    }
-
-    /**
-     * Whether {@link #replace} could run without waiting for a flush, checkpoint or long scan. Asks them to end, and to
-     * stay out for a while.
-     */
-    boolean quiet() {
-        return guard.quiet();
-    }
-
-    /**
-     * Replaces the database with a received one and takes ownership of its directory. A crash at any point leaves one
-     * of the two.
-     */
-    void replace(Path received) throws IOException {
-        inspect(received);
-        directory.stage(received);
-        long stamp = guard.enterAlone();
-        try {
-            views.releaseAll();
-            db.close();
-            db = null;
-            directory.retire();
-            directory.promote();
-            openLocked();
-        } finally {
-            guard.leaveAlone(stamp);
-        }
-    }
-
-    /** Deletes the files of the database that {@link #replace} has replaced, in the background. */
-    void removeReplaced() {
-        resources.background().execute(() -> {
-            try {
-                directory.removeOld();
-            } catch (IOException e) {
-                // The next start or the next installation tries again.
-                LOG.warn("cannot delete the replaced state beside {}", directory.live(), e);
-            }
-        });
-    }
-
-    /** Flushes and closes the database. Returns false if it was closed before. */
-    boolean close() {
-        compactions.stop();
-        long stamp = guard.enterAlone();
-        try {
-            if (db == null) {
-                return false;
-            }
-            try {
-                durability.flush(db);
-            } catch (RocksDBException e) {
-                // The engine replays unflushed entries from the log.
-                LOG.warn(
-                        "cannot flush {} before closing it, the log has the data: {}",
-                        directory.live(),
-                        e.getMessage());
-            }
-            views.releaseAll();
-            db.close();
-            db = null;
-            freeOptions();
-            return true;
-        } finally {
-            guard.leaveAlone(stamp);
-        }
-    }
-
-    private void freeOptions() {
-        writeOptions.close();
-        noStallOptions.close();
-        readOptions.close();
-        coldReadOptions.close();
-    }
-
-    /** Opens another database read-only, checks that this version can use it, and returns its applied index. */
-    private long inspect(Path path) throws IOException {
-        try (RocksDB other = RocksDB.openReadOnly(resources.options(), path.toString())) {
-            return format.inspect(other, path);
-        } catch (RocksDBException e) {
-            throw StateFaults.cannotOpen(path, e);
-        }
-    }
-
-    /** Throws when the database is about to be closed or replaced: long work inside the guard should then end. */
-    public void checkNotClosing() throws IOException {
-        if (guard.closing()) {
-            throw new IOException("the state in " + directory.live() + " is being closed or replaced");
-        }
-    }
-
-    boolean isClosing() {
-        return guard.closing();
-    }
-
-    private RocksDB opened() throws IOException {
-        if (db == null) {
-            throw new IOException("the state in " + directory.live() + " is closed");
-        }
-        return db;
-    }
-
-    // ---- reading
 
     /** The value of a key, null when it does not exist. */
     public byte[] get(byte[] key) throws IOException {
         long stamp = guard.enter();
         try {
-            return opened().get(readOptions, key);
+            return live.opened().get(live.readOptions(), key);
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw live.fault("read", e);
         } finally {
             guard.exit(stamp);
         }
@@ -279,9 +60,9 @@ public final class StateDatabase {
     public int getBeginning(byte[] key, byte[] into) throws IOException {
         long stamp = guard.enter();
         try {
-            return opened().get(readOptions, key, into);
+            return live.opened().get(live.readOptions(), key, into);
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw live.fault("read", e);
         } finally {
             guard.exit(stamp);
         }
@@ -291,10 +72,10 @@ public final class StateDatabase {
     public byte[] get(StateView view, byte[] key) throws IOException {
         long stamp = guard.enter();
         try {
-            checkOpen(view);
-            return opened().get(view.keyOptions(), key);
+            live.checkOpen(view);
+            return live.opened().get(view.keyOptions(), key);
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw live.fault("read", e);
         } finally {
             guard.exit(stamp);
         }
@@ -304,10 +85,10 @@ public final class StateDatabase {
     int getBeginning(StateView view, byte[] key, byte[] into) throws IOException {
         long stamp = guard.enter();
         try {
-            checkOpen(view);
-            return opened().get(view.keyOptions(), key, into);
+            live.checkOpen(view);
+            return live.opened().get(view.keyOptions(), key, into);
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw live.fault("read", e);
         } finally {
             guard.exit(stamp);
         }
@@ -315,12 +96,12 @@ public final class StateDatabase {
 
     /** Size of the files that hold the flushed data. */
     public long fileBytes() throws IOException {
-        return callShort(rocks -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
+        return live.callShort(rocks -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
     }
 
     /** Scans the written data. */
     public <T> T walk(RocksStateMachine.Walk<T> walk) throws IOException {
-        return walkLong(() -> walkInside(readOptions, walk));
+        return walkLong(() -> walkInside(live.readOptions(), walk));
     }
 
     /**
@@ -345,7 +126,7 @@ public final class StateDatabase {
     <T> T walkCold(RocksStateMachine.Walk<T> walk) throws IOException {
         long stamp = guard.enter();
         try {
-            return walkInside(coldReadOptions, walk);
+            return walkInside(live.coldReadOptions(), walk);
         } finally {
             guard.exit(stamp);
         }
@@ -373,15 +154,15 @@ public final class StateDatabase {
 
     /** Counter of the tombstones that this thread skips from now on. Only a walk may call this. */
     public LongSupplier countTombstones() throws IOException {
-        opened().setPerfLevel(PerfLevel.ENABLE_COUNT);
-        PerfContext counters = opened().getPerfContext();
+        live.opened().setPerfLevel(PerfLevel.ENABLE_COUNT);
+        PerfContext counters = live.opened().getPerfContext();
         long before = counters.getInternalDeleteSkippedCount();
         return () -> counters.getInternalDeleteSkippedCount() - before;
     }
 
     /** A number that each write raises. A database that replaces this one has other numbers. */
     public long sequence() throws IOException {
-        return callShort(RocksDB::getLatestSequenceNumber);
+        return live.callShort(RocksDB::getLatestSequenceNumber);
     }
 
     private interface Inside<T> {
@@ -409,29 +190,24 @@ public final class StateDatabase {
     }
 
     private <T> T walkInside(ReadOptions options, RocksStateMachine.Walk<T> walk) throws IOException {
-        try (RocksIterator iterator = opened().newIterator(options)) {
+        try (RocksIterator iterator = live.opened().newIterator(options)) {
             T result = walk.walk(iterator);
             iterator.status();
             return result;
         } catch (RocksDBException e) {
-            throw fault("read", e);
+            throw live.fault("read", e);
         }
     }
 
     /** Opens a view of the present state. */
     public StateView openView() throws IOException {
-        long stamp = guard.enter();
-        try {
-            return views.open(opened());
-        } finally {
-            guard.exit(stamp);
-        }
+        return live.openView();
     }
 
     /** Scans a view. Fails if the database was closed or replaced after the view was opened. */
     <T> T walk(StateView view, RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> {
-            checkOpen(view);
+            live.checkOpen(view);
             return walkInside(view.scanOptions(), walk);
         });
     }
@@ -439,7 +215,7 @@ public final class StateDatabase {
     /** Like {@link #walk(byte[], byte[], boolean, RocksStateMachine.Walk)} with the cache, in a view. */
     public <T> T walk(StateView view, byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
         return walkLong(() -> {
-            checkOpen(view);
+            live.checkOpen(view);
             return walkRange(low, high, options -> options.setSnapshot(view.snapshot()), walk);
         });
     }
@@ -458,148 +234,17 @@ public final class StateDatabase {
         return progress.result();
     }
 
-    private void checkOpen(StateView view) throws IOException {
-        if (!views.isOpen(view)) {
-            throw new IOException("the state in " + directory.live() + " was closed or replaced during the read");
-        }
+    /** Throws when the database is about to be closed or replaced: a long scan should then end. */
+    public void checkNotClosing() throws IOException {
+        live.checkNotClosing();
     }
-
-    // ---- writing and durability
-
-    /**
-     * Writes a batch that brings the state to an index and contains that index.
-     *
-     * @param mayWait whether to wait during a write stall of RocksDB
-     * @return false when nothing was written because of a write stall
-     * @throws RocksDBException when nothing was written; pass it to {@link #fault}
-     * @throws IOException when the database is closed
-     */
-    boolean write(TurnBatch batch, long index, boolean mayWait) throws IOException, RocksDBException {
-        long stamp = guard.enter();
-        try (WriteBatch nativeBatch = batch.toNative()) {
-            opened().write(mayWait ? writeOptions : noStallOptions, nativeBatch);
-        } catch (RocksDBException e) {
-            if (!mayWait && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
-                return false;
-            }
-            throw e;
-        } finally {
-            guard.exit(stamp);
-        }
-        durability.written(index);
-        return true;
-    }
-
-    /** Written and durable indexes of this database. */
-    Durability durability() {
-        return durability;
-    }
-
-    /** Flushes in the background. Requests that arrive before the flush begins share it. */
-    void requestFlush() {
-        if (flushRequested.compareAndSet(false, true)) {
-            resources.background().execute(this::flushInBackground);
-        }
-    }
-
-    private void flushInBackground() {
-        flushRequested.set(false);
-        long stamp = guard.enterLong();
-        try {
-            if (db != null && guard.closing()) {
-                // A replacement of the database must not wait for this flush. It may still be cancelled, so request the
-                // flush again later.
-                CompletableFuture.delayedExecutor(FLUSH_AGAIN_S, TimeUnit.SECONDS, resources.background())
-                        .execute(this::requestFlush);
-            } else if (db != null) {
-                durability.flush(db);
-            }
-        } catch (RocksDBException e) {
-            durability.failed(e.getMessage());
-            LOG.warn("cannot flush {}: {}", directory.live(), fault("flush", e).getMessage());
-        } finally {
-            guard.exitLong(stamp);
-        }
-    }
-
-    /** Creates a snapshot, which the caller must close. Also makes all written data durable. */
-    SnapshotFiles snapshot() throws IOException {
-        Path path = directory.newSnapshot(snapshotNumber.incrementAndGet());
-        try {
-            long from = checkpoint(path);
-            // Writes continue meanwhile, so only the files themselves show the index that they contain.
-            return new CheckpointFiles(inspect(path), from, path);
-        } catch (IOException | RuntimeException e) {
-            FileTree.delete(path);
-            throw e;
-        }
-    }
-
-    private long checkpoint(Path path) throws IOException {
-        long stamp = guard.enterLong();
-        try {
-            checkNotClosing();
-            durability.checkpoint(opened(), path);
-            return origin;
-        } catch (RocksDBException e) {
-            throw fault("snapshot", e);
-        } finally {
-            guard.exitLong(stamp);
-        }
-    }
-
-    // ---- compactions
 
     public Compactions compactions() {
-        return compactions;
-    }
-
-    interface Call<T> {
-        T on(RocksDB db) throws RocksDBException;
-    }
-
-    interface Work {
-        void on(RocksDB db) throws IOException, RocksDBException;
-    }
-
-    /** Makes a short read inside the guard. */
-    <T> T callShort(Call<T> call) throws IOException {
-        long stamp = guard.enter();
-        try {
-            return call.on(opened());
-        } catch (RocksDBException e) {
-            throw fault("read", e);
-        } finally {
-            guard.exit(stamp);
-        }
-    }
-
-    /** Runs work inside the guard, which must end soon after {@link #isClosing} turns true. */
-    void runLong(String what, Work work) throws IOException {
-        long stamp = guard.enterLong();
-        try {
-            checkNotClosing();
-            work.on(opened());
-        } catch (RocksDBException e) {
-            throw fault(what, e);
-        } finally {
-            guard.exitLong(stamp);
-        }
-    }
-
-    // ---- faults
-
-    /** Converts the exception of a failed call, and remembers any damage that it reports. */
-    IOException fault(String what, RocksDBException e) {
-        if (damage.isEmpty() && StateFaults.isDamage(e)) {
-            damage = StateFaults.describe(e);
-            LOG.error("the state in {} is damaged: {}", directory.live(), damage);
-        }
-        return StateFaults.fault(what, directory.live(), e);
+        return live.compactions();
     }
 
     /** Damage found in the files since the database was opened, or an empty string. */
     public String damage() {
-        return damage;
+        return live.damage();
     }
 }

@@ -1,7 +1,8 @@
 /**
  * Base class for state machines on RocksDB: {@link dev.ashlar.raft.state.RocksStateMachine}, with one database per
  * replica, and {@link dev.ashlar.raft.state.RocksResources}, the memory and threads that all databases of a process
- * share. {@link dev.ashlar.raft.state.StateDatabase} makes every native call on the database of a replica.
+ * share. {@link dev.ashlar.raft.state.LiveDatabase} opens, writes and replaces the database of a replica, and
+ * {@link dev.ashlar.raft.state.StateDatabase} reads it.
  *
  * <p>The store (one instance per shard replica) and the coordinator (one instance) extend the class, and the engine
  * drives it. RocksDB's own log is disabled, because the Raft log serves as the log. Applied entries are written in one

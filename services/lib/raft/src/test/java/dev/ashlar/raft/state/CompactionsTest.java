@@ -45,7 +45,7 @@ class CompactionsTest {
                 Register register = new Register(slow, directory.resolve("state"))) {
             fill(register, 60);
             CompletableFuture<Void> compaction = compact(register);
-            await(() -> register.database().callShort(db -> db.getLongProperty("rocksdb.num-entries-active-mem-table"))
+            await(() -> register.live().callShort(db -> db.getLongProperty("rocksdb.num-entries-active-mem-table"))
                     == 0);
 
             await(register::isReadyToInstall);

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.adapter;
 
+import dev.ashlar.etcd.call.EtcdLoad;
 import java.util.Optional;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -11,7 +12,7 @@ import io.vertx.core.Promise;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.mvcc.ChangeQuery;
 import dev.ashlar.mvcc.Changes;
@@ -42,7 +43,7 @@ class ChangeFeed {
         this.local = local;
         this.leader = leader;
         this.permissions = permissions;
-        this.load = Load.ofStore(memory.budget());
+        this.load = EtcdLoad.ofStore(memory.budget());
     }
 
     /** Reads a page, for which the caller has reserved memory. */
@@ -109,8 +110,7 @@ class ChangeFeed {
     }
 
     private void send(int number, ChangeQuery query, long bytes, boolean mustBeWhole, Promise<byte[]> response) {
-        load.ofKeyspace(number)
-                .reserve(Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future())
+        EtcdLoad.reserve(load.ofKeyspace(number), Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future())
                 .onFailure(response::fail)
                 .onSuccess(memory -> local.changes(number, query)
                         .map(page -> {

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.adapter;
 
+import dev.ashlar.etcd.call.EtcdLoad;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +19,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Caller;
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
@@ -31,8 +32,8 @@ import dev.ashlar.store.etcd.local.HostNames;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
 import dev.ashlar.store.etcd.local.Permissions;
 import dev.ashlar.store.etcd.local.ThisStore;
-import dev.ashlar.store.http.KeyspaceDirectory;
-import dev.ashlar.store.http.StoreAdmission;
+import dev.ashlar.store.api.KeyspaceDirectory;
+import dev.ashlar.store.api.StoreAdmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replica;
 
@@ -71,7 +72,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
             HostNames hosts,
             StoreMemory memory,
             StoreAdmission admission) {
-        this.load = Load.ofStore(memory.budget(), admission.limits());
+        this.load = EtcdLoad.ofStore(memory.budget(), admission.limits());
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;
@@ -94,7 +95,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
                 VisibleKeyspaces keyspaces = replica.get().kv().keyspaces();
                 backends.keySet().removeIf(number -> number != Keyspaces.DEFAULT && keyspaces.wasDeleted(number));
                 backends.forEach((number, backend) -> keyspaces.entry(number).ifPresent(entry -> backend.load()
-                        .limit(Load.requestsPerS(entry))));
+                        .limit(EtcdLoad.requestsPerS(entry))));
             }
             if (local.isSettled() || (told.isEmpty() && backends.isEmpty())) {
                 local.silence().heard();

@@ -38,8 +38,8 @@ import dev.ashlar.store.etcd.local.LocalExecutor;
 import dev.ashlar.store.forward.Forwarder;
 import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Leaders;
-import dev.ashlar.store.http.Bodies;
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 

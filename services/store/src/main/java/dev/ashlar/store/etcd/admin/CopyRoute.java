@@ -29,8 +29,8 @@ import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
-import dev.ashlar.store.http.Bodies;
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.replica.Replicas;
 

@@ -44,8 +44,8 @@ import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.etcd.local.DeclaredRetention;
-import dev.ashlar.store.http.AccessRoute;
-import dev.ashlar.store.http.Resources;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Resources;
 
 /** {@code /v1/keyspaces}: lists the keyspaces, creates, compacts and deletes them, and sets their limits. Every request may be sent twice. */
 @Path("/v1/keyspaces")

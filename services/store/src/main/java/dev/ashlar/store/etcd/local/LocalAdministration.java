@@ -1,11 +1,12 @@
 package dev.ashlar.store.etcd.local;
 
+import dev.ashlar.etcd.call.EtcdLoad;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
 import io.vertx.core.Future;
 
-import dev.ashlar.etcd.load.Load;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -74,7 +75,7 @@ public class LocalAdministration {
                                 .setName(entry.getName())
                                 .setNumber(entry.getNumber())
                                 .setQuotaBytes(entry.getQuotaBytes())
-                                .setRequestsPerS(Load.requestsPerS(entry))
+                                .setRequestsPerS(EtcdLoad.requestsPerS(entry))
                                 .setState(state(seen))
                                 .setRetention(
                                         seen.isJoined()

@@ -26,10 +26,10 @@ import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.etcd.adapter.EtcdBackend;
 import dev.ashlar.store.etcd.admin.KeyspaceAudit;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
-import dev.ashlar.store.http.RequestMetrics;
-import dev.ashlar.store.http.RequestMetrics.Kind;
-import dev.ashlar.store.http.RequestMetrics.MethodMeters;
-import dev.ashlar.store.http.RequestMetrics.Outcome;
+import dev.ashlar.store.api.RequestMetrics;
+import dev.ashlar.store.api.RequestMetrics.Kind;
+import dev.ashlar.store.api.RequestMetrics.MethodMeters;
+import dev.ashlar.store.api.RequestMetrics.Outcome;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /** Records each call of etcd's API in the metrics, the audit trail and the access log. On event loops. */

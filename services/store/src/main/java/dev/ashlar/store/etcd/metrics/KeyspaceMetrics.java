@@ -194,7 +194,8 @@ public class KeyspaceMetrics {
                         .tag("keyspace", name)
                         .register(registry),
                 Gauge.builder("ashlar_keyspace_concurrency_limit", backend, used -> used.load()
-                                .concurrencyLimit())
+                                .concurrency()
+                                .limit())
                         .description("Adaptive limit on the keyspace's requests in flight")
                         .tag("keyspace", name)
                         .register(registry),

@@ -22,9 +22,9 @@ import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.forward.command.CommandWire;
 import dev.ashlar.store.forward.command.LocalCommands;
-import dev.ashlar.store.http.Bodies;
-import dev.ashlar.store.http.Headers;
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**

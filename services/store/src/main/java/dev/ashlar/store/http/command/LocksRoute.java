@@ -18,7 +18,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.forward.command.CommandCall;
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.command.HeldLock;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;

@@ -16,7 +16,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.forward.command.CommandCall;
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;

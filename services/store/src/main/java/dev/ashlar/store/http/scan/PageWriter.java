@@ -4,7 +4,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 
-import dev.ashlar.store.http.Connections;
+import dev.ashlar.store.api.Connections;
 
 /**
  * Writes pages to a client that takes them at its own pace.

@@ -23,7 +23,7 @@ import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.Forwarder;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
-import dev.ashlar.store.http.Headers;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.command.KvFrames;
 import dev.ashlar.store.kv.row.Item;

@@ -20,7 +20,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.common.query.QueryString;
-import dev.ashlar.store.http.RouteSupport;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.mvcc.EtcdError;
-import dev.ashlar.store.http.RequestMetrics.Outcome;
+import dev.ashlar.store.api.RequestMetrics.Outcome;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -118,6 +118,8 @@ class LayersTest {
                 "software.amazon.B"));
         rules.add(forbid("store.kv", FRAMEWORKS));
         rules.add(forbid("store.kv", below("store.http")));
+        rules.add(forbid("store.etcd", below("store.http")));
+        rules.add(forbid("store.http", below("store.etcd")));
         rules.add(forbid("mvcc", FRAMEWORKS));
         rules.add(forbid("mvcc", "org.rocksdb.."));
         rules.add(new Rule(

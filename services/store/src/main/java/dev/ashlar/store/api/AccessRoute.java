@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.util.Optional;
 import jakarta.enterprise.event.Observes;
@@ -93,12 +93,12 @@ public class AccessRoute {
         return filter.refusalNow(request, path);
     }
 
-    ConcurrencyLimit limit() {
+    public ConcurrencyLimit limit() {
         return admission.limits().of(Keyspaces.DEFAULT);
     }
 
     /** See {@link AccessFilter#passesAgain}. */
-    boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
+    public boolean passesAgain(Channel channel, Optional<String> authorization, Permission need) {
         return filter.passesAgain(channel, authorization, need);
     }
 
@@ -127,7 +127,7 @@ public class AccessRoute {
      * Requests for keys that are meant to end soon. Those that wait for a change and batches that are streamed are not;
      * they have bounds of their own. A message with forwarded commands counts as one request. Each argument may be null.
      */
-    static boolean isShort(String path, String query, String contentType) {
+    public static boolean isShort(String path, String query, String contentType) {
         if (path == null) {
             return false;
         }

@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +52,7 @@ public final class Headers {
      * Sets the Content-Type of a value. A browser that is led to the address of a page which somebody stored must not
      * run it: its scripts would have the origin of the API.
      */
-    static void valueType(MultiMap headers, String contentType) {
+    public static void valueType(MultiMap headers, String contentType) {
         headers.set(HttpHeaders.CONTENT_TYPE, contentType);
         if (!INERT.contains(contentType)) {
             headers.set(POLICY, SANDBOX).set(TYPE_OPTIONS, NO_SNIFF);
@@ -60,7 +60,7 @@ public final class Headers {
     }
 
     /** The same headers as lines of a head, each behind a line break. */
-    static void valueType(StringBuilder head, String contentType) {
+    public static void valueType(StringBuilder head, String contentType) {
         head.append("\r\ncontent-type: ").append(contentType);
         if (!INERT.contains(contentType)) {
             head.append("\r\n" + POLICY + ": " + SANDBOX + "\r\n" + TYPE_OPTIONS + ": " + NO_SNIFF);
@@ -78,7 +78,7 @@ public final class Headers {
     }
 
     /** A header whose value is a list, which may come in several lines; null when there is none. */
-    static String list(HttpServerRequest request, CharSequence name) {
+    public static String list(HttpServerRequest request, CharSequence name) {
         String first = request.headers().get(name);
         if (first == null) {
             return null;

@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -120,7 +120,7 @@ public class RequestMetrics {
      *
      * @param isShort whether the request is meant to end soon, so that it counts for the load that the dashboard shows
      */
-    void answered(Kind kind, int status, long nanos, boolean isShort) {
+    public void answered(Kind kind, int status, long nanos, boolean isShort) {
         http[kind.ordinal()].record(Outcome.of(status), nanos, isShort);
     }
 

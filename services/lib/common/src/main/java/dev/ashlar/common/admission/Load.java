@@ -1,33 +1,26 @@
-package dev.ashlar.etcd.load;
+package dev.ashlar.common.admission;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 
 import dev.ashlar.common.Limits;
-import dev.ashlar.common.admission.ConcurrencyLimit;
-import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
-import dev.ashlar.etcd.proto.KeyspaceEntry;
-import dev.ashlar.mvcc.EtcdError;
-import dev.ashlar.mvcc.Keyspaces;
 
 /**
  * Admission of the clients of one keyspace to this store: their rate limit, their {@link ConcurrencyLimit}, and their
- * {@link Account} in the budget. A refusal is an {@link dev.ashlar.mvcc.EtcdException} with "too many requests". Thread-safe.
+ * {@link Account} in the budget. Both ports use it. A method whose name begins with "try" returns a refusal; the others throw it.
+ * Thread-safe.
  */
 public final class Load {
     /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */
-    static final int REQUESTS_PER_S = 5_000;
+    public static final int REQUESTS_PER_S = 5_000;
 
     /** A request exists as a message and as a command. */
     private static final int REQUEST_COPIES = 2;
@@ -40,6 +33,7 @@ public final class Load {
     private final Account account;
     private final ConcurrencyLimits limits;
     private final ConcurrencyLimit concurrency;
+    private final Supplier<RuntimeException> refusal;
     private final Load strangers;
     private final Reservation watches;
     private final Rate rate = new Rate(System.nanoTime());
@@ -49,7 +43,8 @@ public final class Load {
 
     /** @param strangers null for the load of the strangers itself */
     private Load(
-            Budget budget, Account account, ConcurrencyLimits limits, ConcurrencyLimit concurrency, Load strangers) {
+            Budget budget, Account account, ConcurrencyLimits limits, ConcurrencyLimit concurrency, Supplier<RuntimeException> refusal, Load strangers) {
+        this.refusal = refusal;
         this.limits = limits;
         this.concurrency = concurrency;
         this.budget = budget;
@@ -58,19 +53,18 @@ public final class Load {
         this.watches = account.empty(Resource.WATCHES);
     }
 
-    /** The load from which those of the keyspaces are made. It admits clients whose keyspace is not known. */
-    public static Load ofStore(Budget budget, ConcurrencyLimits limits) {
-        return new Load(budget, budget.anonymous(), limits, limits.anonymous(), null);
-    }
-
-    /** The same with concurrency limits that do not adapt. */
-    public static Load ofStore(Budget budget) {
-        return ofStore(budget, ConcurrencyLimits.fixed(budget));
+    /**
+     * The load from which those of the keyspaces are made. It admits clients whose keyspace is not known.
+     *
+     * @param refusal creates the exception for a client that is beyond a limit
+     */
+    public static Load ofStore(Budget budget, ConcurrencyLimits limits, Supplier<RuntimeException> refusal) {
+        return new Load(budget, budget.anonymous(), limits, limits.anonymous(), refusal, null);
     }
 
     /** The load of a keyspace. Loads of the same keyspace share their account, but not their rate limit. */
     public Load ofKeyspace(int number) {
-        return new Load(budget, budget.account(number), limits, limits.of(number), strangers);
+        return new Load(budget, budget.account(number), limits, limits.of(number), refusal, strangers);
     }
 
     /** The load of all clients that may not use their keyspace. Together they have the limits of one keyspace. */
@@ -89,37 +83,6 @@ public final class Load {
         return reservation;
     }
 
-    /**
-     * Reserves an amount as soon as there is room. See {@link Resource} for who may wait. Must be called on an event loop, and
-     * completes on the same one. Fails when the wait was too long.
-     *
-     * @param gone ends the wait. It keeps a listener for each wait, so it should not live much longer than one request
-     */
-    public Future<Reservation> reserve(Resource resource, long amount, Future<Void> gone) {
-        CompletableFuture<Reservation> granted = account.reserve(resource, amount, Limits.MEMORY_WAIT_MS);
-        if (granted.state() == java.util.concurrent.Future.State.SUCCESS) {
-            return Future.succeededFuture(granted.resultNow());
-        }
-        Context context = Vertx.currentContext();
-        Promise<Reservation> result = Promise.promise();
-        gone.onComplete(left -> granted.cancel(false));
-        var unused = granted.whenComplete((reservation, failure) -> context.runOnContext(now -> {
-            if (failure == null) {
-                result.complete(reservation);
-            } else {
-                refused.increment();
-                result.fail(EtcdError.TOO_MANY_REQUESTS.exception());
-            }
-        }));
-        return result.future();
-    }
-
-    /** Requests a second that each store serves for a keyspace; 0 for no limit. */
-    public static int requestsPerS(KeyspaceEntry keyspace) {
-        boolean isSet = keyspace.getRequestsPerS() > 0 || keyspace.getNumber() == Keyspaces.DEFAULT;
-        return isSet ? keyspace.getRequestsPerS() : REQUESTS_PER_S;
-    }
-
     /** @param requestsPerS 0 for no limit */
     public void limit(int requestsPerS) {
         rate.limit(requestsPerS);
@@ -134,52 +97,25 @@ public final class Load {
     }
 
     /** Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns what ends it. */
-    public Runnable httpRequest() {
+    public Optional<Runnable> tryHttpRequest() {
         long sinceNanos = System.nanoTime();
-        check(rate.take(sinceNanos) && concurrency.tryBegin(false));
-        begun.increment();
-        return () -> {
+        if (!count(rate.take(sinceNanos) && concurrency.tryBegin(false))) {
+            return Optional.empty();
+        }
+        return Optional.of(() -> {
             long nowNanos = System.nanoTime();
             concurrency.ended(nowNanos - sinceNanos, nowNanos);
-        };
-    }
-
-    /**
-     * Runs a {@link #request} that has begun as soon as the concurrency limit has room. Refuses it only if it has queued for so
-     * long that it would have timed out anyway. Must be called on an event loop, and runs the work on the same one.
-     */
-    public <T> Future<T> withinLimit(Supplier<Future<T>> work) {
-        if (concurrency.tryEnter()) {
-            return runEntered(work);
-        }
-        Context context = Vertx.currentContext();
-        long queuedNanos = System.nanoTime();
-        Promise<Void> admitted = Promise.promise();
-        concurrency.enqueue(() -> context.runOnContext(admitted::complete));
-        return admitted.future()
-                .compose(_ -> runEntered(() -> {
-                    check(System.nanoTime() - queuedNanos < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS));
-                    return work.get();
-                }));
-    }
-
-    private <T> Future<T> runEntered(Supplier<Future<T>> work) {
-        long sinceNanos = System.nanoTime();
-        Future<T> result;
-        try {
-            result = work.get();
-        } catch (RuntimeException failed) {
-            result = Future.failedFuture(failed);
-        }
-        return result.onComplete(_ -> {
-            long nowNanos = System.nanoTime();
-            concurrency.left(nowNanos - sinceNanos, nowNanos);
         });
     }
 
-    /** The concurrency limit at the moment. */
-    public int concurrencyLimit() {
-        return concurrency.limit();
+    /** Begins a request of the HTTP API that waits or streams. Returns what ends it. */
+    public Optional<Runnable> tryHttpStream() {
+        Reservation one = account.empty(Resource.STREAMS);
+        return count(rate.take(System.nanoTime()) && one.tryGrow(1)) ? Optional.of(one::close) : Optional.empty();
+    }
+
+    public ConcurrencyLimit concurrency() {
+        return concurrency;
     }
 
     /** Begins a request that waits for other clients, such as Lock, by the size of its message. Returns what ends it. */
@@ -204,9 +140,12 @@ public final class Load {
 
     /** Counts a further write of a batch that has begun against the rate. Returns false when the write is beyond it. */
     public boolean tryWrite() {
-        boolean isWithin = rate.take(System.nanoTime());
-        (isWithin ? begun : refused).increment();
-        return isWithin;
+        return count(rate.take(System.nanoTime()));
+    }
+
+    private boolean count(boolean isAdmitted) {
+        (isAdmitted ? begun : refused).increment();
+        return isAdmitted;
     }
 
     /** Begins a stream. Returns what ends it. */
@@ -248,9 +187,14 @@ public final class Load {
 
     private void check(boolean free) {
         if (!free) {
-            refused.increment();
-            throw EtcdError.TOO_MANY_REQUESTS.exception();
+            throw refuse();
         }
+    }
+
+    /** Counts a refusal, and returns its exception. */
+    public RuntimeException refuse() {
+        refused.increment();
+        return refusal.get();
     }
 
     /** Requests and streams so far. */

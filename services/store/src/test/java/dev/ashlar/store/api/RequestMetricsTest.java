@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.lang.management.ManagementFactory;
 
@@ -8,9 +8,9 @@ import io.micrometer.prometheus.PrometheusMeterRegistry;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.cluster.StoreLoad;
-import dev.ashlar.store.http.RequestMetrics.Kind;
-import dev.ashlar.store.http.RequestMetrics.MethodMeters;
-import dev.ashlar.store.http.RequestMetrics.Outcome;
+import dev.ashlar.store.api.RequestMetrics.Kind;
+import dev.ashlar.store.api.RequestMetrics.MethodMeters;
+import dev.ashlar.store.api.RequestMetrics.Outcome;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

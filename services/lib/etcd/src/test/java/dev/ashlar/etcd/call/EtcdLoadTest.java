@@ -1,4 +1,4 @@
-package dev.ashlar.etcd.load;
+package dev.ashlar.etcd.call;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -23,10 +23,10 @@ import dev.ashlar.mvcc.EtcdException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class LoadTest {
+class EtcdLoadTest {
     private static final int MANY = 100_000;
 
-    private final Load store = Load.ofStore(new Budget(Budget.Sizes.ofHeap(368 << 20)));
+    private final Load store = EtcdLoad.ofStore(new Budget(Budget.Sizes.ofHeap(368 << 20)));
     private final Load greedy = store.ofKeyspace(1);
     private final Load other = store.ofKeyspace(2);
 
@@ -131,10 +131,10 @@ class LoadTest {
 
     @Test
     void everyKeyspaceButTheDefaultOneHasARate() {
-        assertThat(Load.requestsPerS(KeyspaceEntry.getDefaultInstance())).isZero();
-        assertThat(Load.requestsPerS(KeyspaceEntry.newBuilder().setNumber(1).build()))
+        assertThat(EtcdLoad.requestsPerS(KeyspaceEntry.getDefaultInstance())).isZero();
+        assertThat(EtcdLoad.requestsPerS(KeyspaceEntry.newBuilder().setNumber(1).build()))
                 .isEqualTo(Load.REQUESTS_PER_S);
-        assertThat(Load.requestsPerS(
+        assertThat(EtcdLoad.requestsPerS(
                         KeyspaceEntry.newBuilder().setRequestsPerS(7).build()))
                 .isEqualTo(7);
     }
@@ -147,25 +147,29 @@ class LoadTest {
             assertThat(limits.of(1).tryEnter()).isTrue();
             limits.of(1).left(2, TimeUnit.SECONDS.toNanos(second));
         }
-        Load slow = Load.ofStore(budget, limits).ofKeyspace(1);
+        Load slow = EtcdLoad.ofStore(budget, limits).ofKeyspace(1);
         Load quiet = slow.ofKeyspace(2);
         Promise<Void> responses = Promise.promise();
         Vertx vertx = Vertx.vertx();
         try {
             List<Future<Void>> calls = await(vertx.executeBlocking(() -> IntStream.range(0, 900)
-                    .mapToObj(_ -> slow.withinLimit(responses::future))
+                    .mapToObj(_ -> EtcdLoad.withinLimit(slow, responses::future))
                     .toList()));
 
             assertThat(limits.of(1).inFlight()).isEqualTo(ConcurrencyLimit.UNQUEUED_MIN);
-            assertThat(fill(slow::httpRequest)).hasSize(Limits.CONCURRENCY_MIN / 2);
+            assertThat(fill(() -> httpRequest(slow))).hasSize(Limits.CONCURRENCY_MIN / 2);
             assertThat(slow.keepAlive()).isNotNull();
-            assertThat(fill(quiet::httpRequest)).hasSize(1_000);
+            assertThat(fill(() -> httpRequest(quiet))).hasSize(1_000);
 
             responses.complete();
             await(Future.all(calls));
         } finally {
             await(vertx.close());
         }
+    }
+
+    private static Runnable httpRequest(Load load) {
+        return load.tryHttpRequest().orElseThrow(EtcdError.TOO_MANY_REQUESTS::exception);
     }
 
     private static <T> T await(Future<T> future) throws Exception {

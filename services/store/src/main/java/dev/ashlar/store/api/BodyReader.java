@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,7 +34,7 @@ import dev.ashlar.common.memory.Resource;
  *
  * <p>On the event loop of the request.
  */
-final class BodyReader {
+public final class BodyReader {
     /** A value exists as itself and in its command. Other bodies are parsed in between. */
     private static final int VALUE_COPIES = 2;
 
@@ -63,7 +63,7 @@ final class BodyReader {
     }
 
     /** Reads a value. Calls exactly one of the two, or neither when the client goes away first. */
-    void read(HttpServerRequest request, Consumer<byte[]> whole, Consumer<ApiException> refused) {
+    public void read(HttpServerRequest request, Consumer<byte[]> whole, Consumer<ApiException> refused) {
         new Reading(request, valueBytesMax, "the value", VALUE_COPIES, whole, refused).start();
     }
 
@@ -73,7 +73,7 @@ final class BodyReader {
     }
 
     /** Answers that the request is refused although its body is not read: the connection ends with the answer. */
-    void refuse(HttpServerRequest request, Consumer<ApiException> refused, ApiException problem) {
+    public void refuse(HttpServerRequest request, Consumer<ApiException> refused, ApiException problem) {
         ProblemAnswer.discardBody(vertx, request);
         refused.accept(problem);
     }

@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ public class RouteSupport {
     }
 
     /** Throws {@code method_not_allowed} for a method that is not in a list, which is separated by commas and blanks. */
-    static void checkMethod(HttpServerRequest request, String path, String methods) {
+    public static void checkMethod(HttpServerRequest request, String path, String methods) {
         if (!List.of(methods.split(", ")).contains(request.method().name())) {
             request.response().putHeader(HttpHeaders.ALLOW, methods);
             throw new ApiException(

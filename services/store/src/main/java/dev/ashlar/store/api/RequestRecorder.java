@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.util.Objects;
 import jakarta.inject.Inject;
@@ -19,8 +19,8 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.audit.AccessLog;
 import dev.ashlar.store.audit.KeySpan;
-import dev.ashlar.store.http.RequestMetrics.Kind;
-import dev.ashlar.store.http.RequestMetrics.Outcome;
+import dev.ashlar.store.api.RequestMetrics.Kind;
+import dev.ashlar.store.api.RequestMetrics.Outcome;
 
 /**
  * The first route of the HTTP API: records each request in the metrics and the access log when its response begins. It runs

@@ -1,4 +1,4 @@
-package dev.ashlar.store.http;
+package dev.ashlar.store.api;
 
 import java.util.function.Consumer;
 import jakarta.inject.Inject;
@@ -22,7 +22,7 @@ public class Bodies {
         reader = new BodyReader(vertx, config.valueBytesMax());
     }
 
-    BodyReader values() {
+    public BodyReader values() {
         return reader;
     }
 

@@ -1,4 +1,4 @@
-package dev.ashlar.etcd.load;
+package dev.ashlar.common.admission;
 
 import java.util.concurrent.atomic.AtomicLong;
 
