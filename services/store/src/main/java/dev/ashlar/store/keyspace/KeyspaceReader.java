@@ -25,7 +25,7 @@ public interface KeyspaceReader {
     /** Answers a range of one key. That is cheaper than {@link #readKeyspace}, and gives the same. */
     Applied readKey(int number, RangeRequest request) throws IOException;
 
-    /** Removes the deleted rows of a keyspace from the files, in the background. No read notices that. */
+    /** Removes the deleted rows of a keyspace from the files, for a client that waits. No read notices that. */
     CompletableFuture<Void> defragment(int number);
 
     /** Estimate of the keys and values in the response to a command, in bytes. */

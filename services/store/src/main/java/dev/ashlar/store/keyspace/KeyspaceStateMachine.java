@@ -50,7 +50,8 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
 
     private final VisibleKeyspaces visible = new VisibleKeyspaces();
     private final FreedSpace freed = new FreedSpace(number -> {
-        var unused = reader().defragment(number);
+        RowKeys keys = new RowKeys(number);
+        var unused = database().compactions().request(keys.first(), keys.last());
     });
     private final EntryTimer timer = new EntryTimer(visible.applyTimes());
 

@@ -87,7 +87,7 @@ public class KeyspaceStateReader implements KeyspaceReader {
     @Override
     public final CompletableFuture<Void> defragment(int number) {
         RowKeys keys = new RowKeys(number);
-        return database.compactions().request(keys.first(), keys.last());
+        return database.compactions().requestNow(keys.first(), keys.last());
     }
 
     /** Runs a read on a view of the shard. */

@@ -45,8 +45,8 @@ public final class Compactions {
 
     private static final byte[] LAST = {(byte) 0xff};
 
-    @SuppressWarnings("ArrayRecordComponent") // Never compared.
-    private record Request(byte[] low, byte[] high, CompletableFuture<Void> done) {
+    @SuppressWarnings("ArrayRecordComponent") // Equal only to itself.
+    private record Request(byte[] low, byte[] high, boolean isUrgent, CompletableFuture<Void> done) {
         boolean covers(byte[] from, byte[] to) {
             return Arrays.compareUnsigned(low, from) <= 0 && Arrays.compareUnsigned(to, high) <= 0;
         }
@@ -86,18 +86,31 @@ public final class Compactions {
     }
 
     /** Compacts a range in the background, with everything that was deleted before this call. Failures are logged. */
-    public synchronized CompletableFuture<Void> request(byte[] low, byte[] high) {
+    public CompletableFuture<Void> request(byte[] low, byte[] high) {
+        return enqueue(low, high, false);
+    }
+
+    /** Like {@link #request}, for a client that waits for the result: the {@link Compactor} does not throttle it. */
+    public CompletableFuture<Void> requestNow(byte[] low, byte[] high) {
+        return enqueue(low, high, true);
+    }
+
+    private synchronized CompletableFuture<Void> enqueue(byte[] low, byte[] high, boolean isUrgent) {
         if (checks.isEmpty()) {
             return CompletableFuture.failedFuture(new IOException("the state in " + directory + " is closed"));
         }
         for (Request request : waiting) {
-            if (request.covers(low, high)) {
+            if (request.covers(low, high) && (request.isUrgent() || !isUrgent)) {
                 return request.done();
             }
         }
-        Request request = new Request(low, high, new CompletableFuture<>());
+        Request request = new Request(low, high, isUrgent, new CompletableFuture<>());
         waiting.add(request);
-        compactor.execute(this::runNext);
+        if (isUrgent) {
+            compactor.executeNow(() -> run(request));
+        } else {
+            compactor.execute(() -> run(request));
+        }
         return request.done();
     }
 
@@ -155,10 +168,9 @@ public final class Compactions {
         return isWorthwhile((long) (share * bytes), bytes);
     }
 
-    private void runNext() {
-        Request request;
+    private void run(Request request) {
         synchronized (this) {
-            request = waiting.remove();
+            waiting.remove(request);
             running = Optional.of(request);
         }
         try {

@@ -1,5 +1,7 @@
 package dev.ashlar.raft.state;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -7,33 +9,63 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The thread that runs the manual compactions of a process, one at a time. After a burst of ten seconds they get a tenth of the
- * time, so that no client can keep the disk busy with them. Thread-safe.
+ * The thread that runs the manual compactions of a process, one at a time. After a burst of ten seconds, those that no client
+ * waits for get a tenth of the time, so that scans and deletions cannot keep the disk busy with them. Thread-safe.
  */
 final class Compactor {
     private static final int TIME_SHARE = 10;
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(
+    private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("state-compaction").factory());
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("state-checks").factory());
 
-    /** Earliest start of the next compaction. Belongs to the worker. */
-    private long nextNanos = System.nanoTime() - TIME_SHARE * BURST_NANOS;
+    /** Throttled compactions, of which the first is scheduled or running. Belongs to the worker. */
+    private final Queue<Runnable> throttled = new ArrayDeque<>();
 
+    /** Earliest start of the next throttled compaction. Belongs to the worker. */
+    private long nextNanos;
+
+    Compactor() {
+        this(System.nanoTime() - TIME_SHARE * BURST_NANOS);
+    }
+
+    /** @param firstNanos earliest start of the first throttled compaction */
+    Compactor(long firstNanos) {
+        this.nextNanos = firstNanos;
+    }
+
+    /** Runs a compaction within the tenth of the time. */
     void execute(Runnable compaction) {
         worker.execute(() -> {
-            try {
-                TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
-            } catch (InterruptedException closed) {
-                Thread.currentThread().interrupt();
-                return;
+            throttled.add(compaction);
+            if (throttled.size() == 1) {
+                scheduleNext();
             }
-            long startNanos = System.nanoTime();
-            compaction.run();
-            nextNanos = next(nextNanos, startNanos, System.nanoTime());
         });
+    }
+
+    /** Runs a compaction as soon as the thread is free. Its time does not delay the throttled ones further. */
+    void executeNow(Runnable compaction) {
+        worker.execute(compaction);
+    }
+
+    private void scheduleNext() {
+        var unused = worker.schedule(this::runNext, nextNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+
+    private void runNext() {
+        long startNanos = System.nanoTime();
+        try {
+            throttled.element().run();
+        } finally {
+            throttled.remove();
+            nextNanos = next(nextNanos, startNanos, System.nanoTime());
+            if (!throttled.isEmpty()) {
+                scheduleNext();
+            }
+        }
     }
 
     /** Earliest start of a compaction after one that could have started at {@code earliestNanos}. */

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.state;
 
+import org.awaitility.Awaitility;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -65,6 +66,25 @@ class CompactionsTest {
         assertThat(Compactor.next(0, 0, SECOND)).isEqualTo(10 * SECOND);
     }
 
+    @Test
+    void anExplicitCompactionDoesNotWaitForThePause() throws Exception {
+        Compactor paused = new Compactor(System.nanoTime() + TimeUnit.DAYS.toNanos(1));
+        try (StateFixture fixture = new StateFixture();
+                Register register = fixture.open("state")) {
+            fill(register, 2);
+            Compactions compactions = new Compactions(register.live(), paused, fixture.root);
+            compactions.start();
+            CompletableFuture<Void> throttled = compactions.request(Register.bytes("a"), Register.bytes("z"));
+
+            compactions.requestNow(Register.bytes("a"), Register.bytes("z")).get(2, TimeUnit.MINUTES);
+
+            assertThat(register.fileBytes()).isPositive();
+            assertThat(throttled).isNotDone();
+        } finally {
+            paused.close();
+        }
+    }
+
     private static CompletableFuture<Void> compact(Register register) {
         return register.database().compactions().request(Register.bytes("a"), Register.bytes("z"));
     }
@@ -79,13 +99,7 @@ class CompactionsTest {
         }
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!condition.call()) {
-            assertThat(deadlineNanos - System.nanoTime())
-                    .as("time left for the compaction")
-                    .isPositive();
-            Thread.sleep(20);
-        }
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().atMost(2, TimeUnit.MINUTES).until(condition);
     }
 }
