@@ -21,7 +21,7 @@ public interface StateMachine extends AutoCloseable {
      * Applies one entry. Entries arrive in index order, and always above {@link #appliedIndex()}. The implementation
      * may hold back the effects until {@link #endOfTurn()}, and must then hold back the outcomes for
      * {@code entry.origins()} as well. A failing command is a result, not an exception: this method throws only for a
-     * storage fault, which stops the replica.
+     * storage fault, which stops the replica. The engine then reports the outcomes of this entry, and the state must not.
      */
     void apply(LogEntry entry) throws IOException;
 

@@ -36,8 +36,6 @@ import dev.ashlar.raft.wire.Operation;
  * <p>Engine thread only, except for {@link Job#run}. The engine does not change the state while a job has it.
  */
 final class Applier {
-    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
-
     /** Age of a turn, or of a job, from which it begins no further entry. */
     private static final long SLICE_NANOS = 20_000_000;
 
@@ -140,8 +138,8 @@ final class Applier {
         try {
             state.apply(entry);
         } catch (StateDiskFullException e) {
-            // The state keeps the effects and writes them at the end of the turn, or as soon as the disk has space.
-            LOG.debug("index {} waits for disk space", entry.index(), e);
+            // Only a write can wait for disk space. A part of this entry may be applied, so it cannot be repeated.
+            throw new IOException(e.getMessage(), e);
         }
     }
 
@@ -215,6 +213,9 @@ final class Applier {
         private final List<LogEntry> entries;
         private final long sinceNanos = awakeNanos();
 
+        /** The last entry whose outcomes the state has taken over. The engine reads it after the job has returned. */
+        private long takenIndex;
+
         Job(List<LogEntry> entries) {
             this.entries = entries;
         }
@@ -225,6 +226,7 @@ final class Applier {
             try {
                 for (LogEntry entry : entries) {
                     apply(entry);
+                    takenIndex = entry.index();
                     if (engine.clockNanos() - beganNanos >= SLICE_NANOS) {
                         break;
                     }
@@ -240,8 +242,8 @@ final class Applier {
     }
 
     private void returned(Optional<Exception> failure) {
+        backlog.headMap(job.orElseThrow().takenIndex, true).clear();
         job = Optional.empty();
-        backlog.headMap(state.appliedIndex(), true).clear();
         owner.touch();
         if (failure.isEmpty()) {
             resume();

@@ -109,11 +109,11 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     @Override
     public Object runOperation(long commitIndex, Object operation) {
         Operation op = (Operation) operation;
-        if (failed) {
-            return commitIndex;
-        }
+        // After a failure the applier has stopped, and only reports the outcomes as unknown.
         commit(commitIndex, op instanceof Operation.Batch batch ? Optional.of(batch) : Optional.empty());
-        listener.committed(commitIndex, op);
+        if (!failed) {
+            listener.committed(commitIndex, op);
+        }
         return commitIndex;
     }
 
@@ -175,7 +175,7 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
      * Stops the replica: MicroRaft catches every exception of its state machine, so throwing alone would stop nothing.
      */
     private StateFault failed(Exception cause) {
-        failed = true;
+        stop();
         listener.stateFailed(cause);
         return new StateFault(cause);
     }

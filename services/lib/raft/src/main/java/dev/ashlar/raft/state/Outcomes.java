@@ -37,12 +37,11 @@ final class Outcomes {
         }
     }
 
-    /** Reports an unknown outcome, also to the origins of an entry that could not be applied and has no outcome yet. */
-    void reportUnknown(List<Command> origins) {
-        Set<Command> told = Collections.newSetFromMap(new IdentityHashMap<>());
-        held.forEach(one -> told.add(one.origin()));
-        reportUnknown();
-        origins.stream().filter(told::add).forEach(origin -> guarded(() -> origin.failed(Command.Failure.UNKNOWN)));
+    /** Drops the outcomes of commands that somebody else reports. */
+    void forget(List<Command> origins) {
+        Set<Command> forgotten = Collections.newSetFromMap(new IdentityHashMap<>());
+        forgotten.addAll(origins);
+        held.removeIf(one -> forgotten.contains(one.origin()));
     }
 
     private List<Held> take() {

@@ -248,11 +248,16 @@ public abstract class RocksStateMachine implements StateMachine {
     @Override
     public final void apply(LogEntry entry) throws IOException {
         try {
-            applyEntry(entry);
-        } catch (IOException e) {
-            outcomes.reportUnknown(entry.origins());
+            applyAndWriteIfDue(entry);
+        } catch (IOException | RuntimeException e) {
+            outcomes.forget(entry.origins());
+            outcomes.reportUnknown();
             throw e;
         }
+    }
+
+    private void applyAndWriteIfDue(LogEntry entry) throws IOException {
+        applyEntry(entry);
         applied = entry.index();
         Consumer<StateView> who = viewer;
         viewer = null;
@@ -266,8 +271,9 @@ public abstract class RocksStateMachine implements StateMachine {
 
     private void writeEarly() throws IOException {
         try {
-            write();
+            writeBatch(true);
         } catch (StateDiskFullException full) {
+            outcomes.reportUnknown();
             // The effects stay in memory. The end of the turn tries again, and informs the engine.
             LOG.debug("cannot write the turn yet, will retry: {}", full.getMessage());
         }
@@ -299,6 +305,15 @@ public abstract class RocksStateMachine implements StateMachine {
     }
 
     private boolean write(boolean mayWait) throws IOException {
+        try {
+            return writeBatch(mayWait);
+        } catch (IOException e) {
+            outcomes.reportUnknown();
+            throw e;
+        }
+    }
+
+    private boolean writeBatch(boolean mayWait) throws IOException {
         if (isWritten() && batch.isEmpty()) {
             return true;
         }
@@ -310,7 +325,6 @@ public abstract class RocksStateMachine implements StateMachine {
                 return false;
             }
         } catch (RocksDBException e) {
-            outcomes.reportUnknown();
             throw live.fault("write", e);
         }
         batch.clear();

@@ -132,6 +132,15 @@ class ApplierTest extends SimClusterTest {
     }
 
     @Test
+    void aFailureOnTheEngineThreadIsReportedOnce() {
+        leader.state(0).damage();
+
+        submit(1);
+
+        assertThat(outcomes).containsExactly(Command.Failure.UNKNOWN);
+    }
+
+    @Test
     void aHeavyEntryIsWrittenOnceTheDiskHasSpace() {
         leader.state(0).diskFull(true);
         submit(HEAVY);

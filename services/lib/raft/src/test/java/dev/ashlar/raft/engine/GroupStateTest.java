@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.Command;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +34,18 @@ class GroupStateTest {
         Operation.Batch batch = new Operation.Batch(List.of(new byte[1]), List.of());
         assertThatThrownBy(() -> state.runOperation(1, batch)).hasMessageContaining("broken disk");
         assertThat(told).hasSize(1);
+    }
+
+    @Test
+    void anEntryThatIsCommittedAfterAFailureHasAnUnknownOutcome() {
+        List<Command.Failure> failures = new ArrayList<>();
+        Command command = new SimCommand(1, () -> {}, failures::add);
+        assertThatThrownBy(() -> state.runOperation(1, new Operation.Batch(List.of(new byte[1]), List.of())))
+                .hasMessageContaining("broken disk");
+
+        state.runOperation(2, new Operation.Batch(List.of(command.bytes()), List.of(command)));
+
+        assertThat(failures).containsExactly(Command.Failure.UNKNOWN);
     }
 
     @Test

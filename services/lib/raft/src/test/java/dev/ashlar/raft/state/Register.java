@@ -10,7 +10,7 @@ import java.util.concurrent.Semaphore;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 
-/** A minimal state machine: the command {@code key=text} appends the text to the key's value. */
+/** A minimal state machine: the command {@code key=text} appends the text to the key's value; {@code fault} fails. */
 final class Register extends RocksStateMachine {
     private static final String COUNT = "count";
 
@@ -37,6 +37,9 @@ final class Register extends RocksStateMachine {
     protected void applyEntry(LogEntry entry) throws IOException {
         for (int i = 0; i < entry.commands().size(); i++) {
             String[] parts = text(entry.commands().get(i)).split("=", 2);
+            if (parts[0].equals("fault")) {
+                throw new IOException("planted fault");
+            }
             byte[] row = row(parts[0]);
             if (parts[1].isEmpty()) {
                 delete(row);

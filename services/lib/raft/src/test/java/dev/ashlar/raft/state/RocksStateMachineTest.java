@@ -61,6 +61,23 @@ class RocksStateMachineTest {
         assertThat(command.failed).isZero();
     }
 
+    /** Regression: the state and the engine both reported the commands of the entry that failed. */
+    @Test
+    void aStorageFaultLeavesTheOutcomesOfItsEntryToTheEngine() throws IOException {
+        OutcomeCounter earlier = new OutcomeCounter("a=x");
+        OutcomeCounter first = new OutcomeCounter("b=x");
+        OutcomeCounter second = new OutcomeCounter("fault");
+        register.apply(new LogEntry(1, List.of(earlier.bytes()), List.of(earlier)));
+
+        assertThatThrownBy(() -> register.apply(
+                        new LogEntry(2, List.of(first.bytes(), second.bytes()), List.of(first, second))))
+                .hasMessage("planted fault");
+        register.close();
+
+        assertThat(List.of(earlier, first, second)).map(command -> command.failed).containsExactly(1, 0, 0);
+        assertThat(List.of(earlier, first, second)).allMatch(command -> command.applied == 0);
+    }
+
     @Test
     void aStalledWriteIsRefusedAndCanBeRepeated() throws IOException {
         CompletableFuture<Void> diskAnswers = new CompletableFuture<>();
