@@ -43,10 +43,16 @@ public interface ReplicatedGroup {
     }
 
     /**
-     * Upper bound on the staleness of the local state in milliseconds: the time since which an acknowledged write may be
-     * missing. 0 on a leader with a lease, {@link Long#MAX_VALUE} before the replica has heard from a leader.
+     * Upper bound on the staleness of a {@link Scope} in milliseconds: the time since which a write may be missing that was
+     * acknowledged, or that another replica has shown. 0 on a leader with a lease that shows every committed write to the scope,
+     * {@link Long#MAX_VALUE} before the replica has heard from a leader.
      */
-    long stalenessMs();
+    long stalenessMs(int scope);
+
+    /** The staleness for acknowledged writes alone. A leader acknowledges only what it shows, so with a lease this is 0. */
+    default long stalenessMs() {
+        return stalenessMs(Scope.NONE);
+    }
 
     /**
      * Transfers the leadership to a voter. Fails with {@link IllegalStateException} when this replica is not the

@@ -137,7 +137,7 @@ public class Reads {
             return Optional.empty();
         }
         if (read.options().stale()) {
-            stale(read.exchange(), read.options(), replica, read.source());
+            stale(read, replica);
             return Optional.of(Future.succeededFuture(true));
         }
         if (replica.group().leaseValid(read.scope())) {
@@ -189,8 +189,10 @@ public class Reads {
         return false;
     }
 
-    private void stale(PendingRequest exchange, ReadOptions options, Replica replica, Source source) {
-        long ageMs = replica.group().stalenessMs();
+    private void stale(Read read, Replica replica) {
+        PendingRequest exchange = read.exchange();
+        ReadOptions options = read.options();
+        long ageMs = replica.group().stalenessMs(read.scope());
         if (ageMs > options.maxStalenessMs()) {
             exchange.fail(new ApiException(
                     ErrorCode.STALE,
@@ -199,7 +201,7 @@ public class Reads {
                             + (ageMs == Long.MAX_VALUE ? "" : "; it may be " + ageMs + " ms old"),
                     1_000));
         } else {
-            serve(exchange, options, replica, source);
+            serve(exchange, options, replica, read.source());
         }
     }
 

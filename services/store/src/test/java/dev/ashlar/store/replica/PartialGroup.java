@@ -25,7 +25,7 @@ public interface PartialGroup extends ReplicatedGroup {
     }
 
     @Override
-    default long stalenessMs() {
+    default long stalenessMs(int scope) {
         return 0;
     }
 

@@ -104,12 +104,12 @@ final class Applier {
         } else if (index > state.appliedIndex() && (isBehind() || !applyIfLight(index, batch))) {
             backlog.put(index, new Pending(owner.entry(index), batch, awakeNanos()));
             if (batch.isEmpty()) {
-                visibility.deferred(index, Scope.NONE);
+                visibility.deferred(index, Scope.NONE, engine.now());
             } else if (batch.get().origins().isEmpty()) {
                 // Scopes matter only to the leader that proposed the entry, and others may have to load the payload.
-                visibility.deferred(index, Scope.ALL);
+                visibility.deferred(index, Scope.ALL, engine.now());
             } else {
-                batch.get().commands().forEach(command -> visibility.deferred(index, state.scopeOf(command)));
+                batch.get().commands().forEach(command -> visibility.deferred(index, state.scopeOf(command), engine.now()));
             }
         }
     }
@@ -169,7 +169,7 @@ final class Applier {
         if (job.isEmpty()) {
             boolean isStalled = !pace.endTurn(hasReaders || !backlog.isEmpty());
             if (isStalled) {
-                visibility.deferred(state.appliedIndex(), Scope.ALL);
+                visibility.deferred(state.appliedIndex(), Scope.ALL, engine.now());
             } else if (pace.isWritten()) {
                 written();
             }

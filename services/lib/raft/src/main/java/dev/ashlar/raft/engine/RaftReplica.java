@@ -179,9 +179,10 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     }
 
     @Override
-    public long stalenessMs() {
+    public long stalenessMs(int scope) {
         long now = engine.clockNanos();
-        return answersReads(now) ? 0 : Math.min(freshness.ageMs(now), leadership.ageMs(now));
+        long lagMs = applier.visibility().lagMs(scope, now);
+        return answersReads(now) ? lagMs : Math.min(freshness.ageMs(now), Math.max(lagMs, leadership.ageMs(now)));
     }
 
     @Override

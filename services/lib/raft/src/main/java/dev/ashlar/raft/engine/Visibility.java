@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.NavigableMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -15,6 +17,7 @@ import dev.ashlar.raft.Scope;
  */
 final class Visibility {
     private final Map<Integer, Long> lastDeferredByScope = new ConcurrentHashMap<>();
+    private final NavigableMap<Long, Long> sinceNanosByEntry = new ConcurrentSkipListMap<>();
     private volatile long lastDeferred;
     private volatile long index;
 
@@ -28,7 +31,8 @@ final class Visibility {
     }
 
     /** Records that a committed entry changes a scope, and becomes visible in a later turn. */
-    void deferred(long entry, int scope) {
+    void deferred(long entry, int scope, long nowNanos) {
+        sinceNanosByEntry.putIfAbsent(entry, nowNanos);
         lastDeferredByScope.merge(scope, entry, Math::max);
         lastDeferred = Math.max(lastDeferred, entry);
     }
@@ -37,6 +41,7 @@ final class Visibility {
         index = upTo;
         if (!lastDeferredByScope.isEmpty()) {
             lastDeferredByScope.values().removeIf(entry -> entry <= upTo);
+            sinceNanosByEntry.headMap(upTo, true).clear();
         }
     }
 
@@ -48,6 +53,12 @@ final class Visibility {
             default ->
                 Math.max(lastDeferredByScope.getOrDefault(scope, 0L), lastDeferredByScope.getOrDefault(Scope.ALL, 0L));
         };
+    }
+
+    /** Upper bound on the time for which a committed entry of a scope has not been visible, in milliseconds. */
+    long lagMs(int scope, long nowNanos) {
+        Map.Entry<Long, Long> oldest = isCurrent(scope) ? null : sinceNanosByEntry.firstEntry();
+        return oldest == null ? 0 : Math.max(1, (nowNanos - oldest.getValue()) / 1_000_000);
     }
 
     /** Whether a read of a scope need not wait. */

@@ -52,6 +52,24 @@ class ApplierTest extends SimClusterTest {
     }
 
     @Test
+    void aLeaderIsStaleInTheScopeOfAnEntryThatOnlyItsFollowersShow() {
+        int busy = SimState.scopeOf(HEAVY);
+        leader.applyThread().hangs(true);
+
+        submit(HEAVY);
+        assertThat(cluster.follower(0).state(0).applied()).contains((long) HEAVY);
+        cluster.world.runFor(3 * SECOND);
+
+        assertThat(leader.group(0).stalenessMs(busy)).isBetween(3_000L, 4_000L);
+        assertThat(leader.group(0).stalenessMs(SimState.scopeOf(HEAVY + 1))).isZero();
+
+        leader.applyThread().hangs(false);
+        cluster.world.runFor(SECOND);
+
+        assertThat(leader.group(0).stalenessMs(busy)).isZero();
+    }
+
+    @Test
     void aLeaderWhoseThreadHangsHandsOverAndFailsItsReads() {
         leader.applyThread().hangs(true);
 
