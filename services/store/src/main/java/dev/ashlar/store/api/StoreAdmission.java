@@ -1,5 +1,12 @@
 package dev.ashlar.store.api;
 
+import dev.ashlar.store.keyspace.ApplyTimes;
+import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.etcd.proto.KeyspaceReport;
+import dev.ashlar.common.memory.Budget;
+import java.util.stream.Collectors;
+import java.util.function.Supplier;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import jakarta.inject.Inject;
@@ -24,17 +31,31 @@ import dev.ashlar.store.replica.Replicas;
 /** Admission control of this store: the concurrency limits that both ports share, and their metrics. */
 @Singleton
 public class StoreAdmission {
-    private final Replicas replicas;
+    private final Supplier<Optional<VisibleKeyspaces>> local;
     private final ConcurrencyLimits limits;
     private final Admission http;
 
+    /** Recent apply time of each keyspace, as the leader has reported it last. */
+    private volatile Map<Integer, Long> leaderApplyNanos = Map.of();
+
     @Inject
     StoreAdmission(StoreConfig config, StoreMemory memory, Replicas replicas) {
-        this.replicas = replicas;
-        this.limits = new ConcurrencyLimits(
-                memory.budget(), config.concurrencyTargetMs() * 1_000_000, this::isDelayedByOthers);
+        this(memory.budget(), config.concurrencyTargetMs() * 1_000_000, () -> Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
+                .map(replica -> replica.kv().keyspaces()));
+    }
+
+    /** @param local the keyspaces in this store's replica; empty without a replica */
+    StoreAdmission(Budget budget, long targetNanos, Supplier<Optional<VisibleKeyspaces>> local) {
+        this.local = local;
+        this.limits = new ConcurrencyLimits(budget, targetNanos, this::isDelayedByOthers);
         this.http = new Admission(
-                limits, memory.budget(), AccessRoute::isShort, Headers.FORWARDED.toString(), this::forwardedKeyspace);
+                limits, budget, AccessRoute::isShort, Headers.FORWARDED.toString(), this::forwardedKeyspace);
+    }
+
+    /** Takes the apply times from a report of the leader. A store without a replica measures none itself. */
+    public void reported(KeyspaceReport report) {
+        leaderApplyNanos = report.getKeyspacesList().stream()
+                .collect(Collectors.toMap(KeyspaceState::getNumber, KeyspaceState::getApplyNanos));
     }
 
     public ConcurrencyLimits limits() {
@@ -56,21 +77,17 @@ public class StoreAdmission {
     }
 
     private boolean isDelayedByOthers(int keyspace) {
-        return keyspaces()
-                .filter(all -> all.applyTimes().isDelayedByOthers(keyspace))
-                .isPresent();
+        return local.get()
+                .map(all -> all.applyTimes().isDelayedByOthers(keyspace))
+                .orElseGet(() -> ApplyTimes.isDelayedByOthers(keyspace, leaderApplyNanos));
     }
 
     private OptionalInt forwardedKeyspace(HttpServerRequest request) {
         OptionalInt named = KeyspaceHeader.of(request.headers());
         return named.isPresent()
-                        && keyspaces().flatMap(all -> all.get(named.getAsInt())).isPresent()
+                        && local.get().flatMap(all -> all.get(named.getAsInt())).isPresent()
                 ? named
                 : OptionalInt.empty();
     }
 
-    private Optional<VisibleKeyspaces> keyspaces() {
-        return Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
-                .map(replica -> replica.kv().keyspaces());
-    }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.keyspace;
 
+import java.util.stream.Collectors;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -64,8 +65,13 @@ public final class ApplyTimes {
 
     /** Whether another keyspace has taken noticeable apply time in the last minute, and more than this one. */
     public boolean isDelayedByOthers(int keyspace) {
-        long threshold = Math.max(NOTICEABLE_NANOS, recentNanos(keyspace));
-        return byNumber.keySet().stream().anyMatch(other -> other != keyspace && recentNanos(other) > threshold);
+        return isDelayedByOthers(keyspace, byNumber.keySet().stream().collect(Collectors.toMap(number -> number, this::recentNanos)));
+    }
+
+    /** The same rule for the {@link #recentNanos} of another replica, by the numbers of the keyspaces. */
+    public static boolean isDelayedByOthers(int keyspace, Map<Integer, Long> recentNanos) {
+        long threshold = Math.max(NOTICEABLE_NANOS, recentNanos.getOrDefault(keyspace, 0L));
+        return recentNanos.values().stream().anyMatch(nanos -> nanos > threshold);
     }
 
     /** Slow entries since the replica was opened, also those that were not logged. */

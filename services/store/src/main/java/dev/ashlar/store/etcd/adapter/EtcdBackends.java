@@ -56,6 +56,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
     private final EtcdBackend guest;
     private final Map<Integer, EtcdBackend> backends = new ConcurrentHashMap<>();
     private final Load load;
+    private final StoreAdmission admission;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     /** Names and numbers of the keyspaces as the leader has told them last, for a store without a settled replica. */
     private volatile Map<String, Integer> told = Map.of();
@@ -73,6 +74,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
             StoreMemory memory,
             StoreAdmission admission) {
         this.load = EtcdLoad.ofStore(memory.budget(), admission.limits());
+        this.admission = admission;
         this.vertx = vertx;
         this.leader = leader;
         this.local = local;
@@ -109,6 +111,7 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
     private void tell(KeyspaceReport report) {
         local.silence().heard();
         store.sawTerm(report.getRaftTerm());
+        admission.reported(report);
         Map<Integer, KeyspaceState> byNumber = new HashMap<>();
         report.getKeyspacesList().forEach(keyspace -> byNumber.put(keyspace.getNumber(), keyspace));
         told = report.getKeyspacesList().stream()
