@@ -251,6 +251,7 @@ public final class BodyReader {
                 if (isEvictable) {
                     memory.keep();
                 }
+                ConnectionMemory.of(request).received();
                 whole.accept(bytes);
             }
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.api;
 
+import dev.ashlar.access.load.ConnectionMemory;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ class BodyReaderTest {
     private final byte[] value = new byte[VALUE_BYTES];
     private final List<Socket> clients = new ArrayList<>();
     private HttpServer server;
+    private volatile long receivedNanos;
 
     @BeforeEach
     void start() {
@@ -54,9 +56,10 @@ class BodyReaderTest {
         router.route()
                 .handler(routing -> reader.read(
                         routing.request(),
-                        body -> routing.response()
-                                .setStatusCode(Arrays.equals(body, value) ? 200 : 500)
-                                .end(),
+                        body -> {
+                            receivedNanos = ConnectionMemory.of(routing.request()).receivedNanos();
+                            routing.response().setStatusCode(Arrays.equals(body, value) ? 200 : 500).end();
+                        },
                         refused -> routing.response().setStatusCode(429).end()));
         server = vertx.createHttpServer()
                 .requestHandler(router)
@@ -99,6 +102,17 @@ class BodyReaderTest {
 
         assertThat(finish(client, FIRST_BYTES + more)).isEqualTo("HTTP/1.1 200");
         awaitReserved(0);
+    }
+
+    /** Regression: slow uploads lowered the concurrency limit of their keyspace on an idle store. */
+    @Test
+    void theLatencyOfARequestBeginsWithTheEndOfItsBody() throws IOException {
+        Socket client = beginSlowly();
+        long resumedNanos = System.nanoTime();
+
+        assertThat(finish(client, FIRST_BYTES)).isEqualTo("HTTP/1.1 200");
+
+        assertThat(receivedNanos - resumedNanos).isPositive();
     }
 
     private Socket beginSlowly() throws IOException {

@@ -1,5 +1,6 @@
 package dev.ashlar.common.admission;
 
+import java.util.function.LongSupplier;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -96,15 +97,18 @@ public final class Load {
         return begin(Resource.REQUESTS, Resource.REQUEST_BYTES, REQUEST_COPIES * size);
     }
 
-    /** Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns what ends it. */
-    public Optional<Runnable> tryHttpRequest() {
-        long sinceNanos = System.nanoTime();
-        if (!count(rate.take(sinceNanos) && concurrency.tryBegin(false))) {
+    /**
+     * Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns what ends it.
+     *
+     * @param receivedNanos tells at the end when the request had arrived completely
+     */
+    public Optional<Runnable> tryHttpRequest(LongSupplier receivedNanos) {
+        if (!count(rate.take(System.nanoTime()) && concurrency.tryBegin(false))) {
             return Optional.empty();
         }
         return Optional.of(() -> {
             long nowNanos = System.nanoTime();
-            concurrency.ended(nowNanos - sinceNanos, nowNanos);
+            concurrency.ended(nowNanos - receivedNanos.getAsLong(), nowNanos);
         });
     }
 

@@ -169,7 +169,7 @@ class EtcdLoadTest {
     }
 
     private static Runnable httpRequest(Load load) {
-        return load.tryHttpRequest().orElseThrow(EtcdError.TOO_MANY_REQUESTS::exception);
+        return load.tryHttpRequest(System::nanoTime).orElseThrow(EtcdError.TOO_MANY_REQUESTS::exception);
     }
 
     private static <T> T await(Future<T> future) throws Exception {

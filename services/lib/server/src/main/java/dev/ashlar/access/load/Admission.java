@@ -88,10 +88,9 @@ public final class Admission {
                 routing.next();
             }
         } else if (limit.tryBegin(ofPeer || (request.headers().contains(peerHeader) && AccessFilter.isPeer(request)))) {
-            long sinceNanos = System.nanoTime();
             memory.atEnd(() -> {
                 long now = System.nanoTime();
-                limit.ended(now - sinceNanos, now);
+                limit.ended(now - memory.receivedNanos(), now);
             });
             routing.next();
         } else {

@@ -43,6 +43,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     private boolean isPolling;
     private boolean isOfPeer;
     private long progressNanos;
+    private long receivedNanos;
 
     private ConnectionMemory(Account account) {
         this.account = account;
@@ -80,6 +81,17 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         isOfPeer = ofPeer;
         response = next;
         account = payer;
+        received();
+    }
+
+    /** Records that the current request has arrived: its head, or later its whole body. */
+    public void received() {
+        receivedNanos = System.nanoTime();
+    }
+
+    /** The start of the current request's latency. The time that a slow client takes to send is no sign of overload. */
+    public long receivedNanos() {
+        return receivedNanos;
     }
 
     /** Runs a task when the response of the current request has ended, at the latest with the next request or the connection. */
