@@ -121,7 +121,16 @@ public record Programs(Path home) {
 
     /** The command line of the native executable of a service, with the heap of the JVM. */
     public List<String> nativeCommand(Service service) {
-        return List.of(executable(service).toString(), JvmFlags.heap(service));
+        return nativeCommand(service, List.of());
+    }
+
+    /** The same with the heap of the last {@code -Xmx} among JVM options. An executable would refuse most other options. */
+    public List<String> nativeCommand(Service service, List<String> options) {
+        String heap = options.reversed().stream()
+                .filter(option -> option.startsWith("-Xmx"))
+                .findFirst()
+                .orElse(JvmFlags.heap(service));
+        return List.of(executable(service).toString(), heap);
     }
 
     /** The options in a text, separated by blanks. */

@@ -52,6 +52,12 @@ class ProgramsTest {
     }
 
     @Test
+    void anExecutableTakesOnlyItsHeapFromJvmOptions() {
+        assertThat(new Programs(release).nativeCommand(Service.STORE, Programs.options("-Xmx512m -Xmx1g -XX:+UseG1GC")))
+                .containsExactly(release.resolve("lib/ashlar-store").toString(), "-Xmx1g");
+    }
+
+    @Test
     void anIncompleteReleaseSaysWhatIsMissingAndToUnpackItAgain() throws IOException {
         Files.delete(release.resolve("lib").resolve(ROCKSDB));
 

@@ -22,13 +22,13 @@ public final class ServicePrograms {
     public static Map<Service, List<String>> of(Terminal terminal, boolean nativeExecutables) {
         try {
             Programs programs = Programs.find();
+            List<String> more = Programs.options(terminal.variable("ASHLAR_DEV_JAVA_OPTS", ""));
             if (nativeExecutables || programs.isRelease()) {
                 return Map.of(
-                        Service.STORE, programs.nativeCommand(Service.STORE),
-                        Service.COORDINATOR, programs.nativeCommand(Service.COORDINATOR));
+                        Service.STORE, programs.nativeCommand(Service.STORE, more),
+                        Service.COORDINATOR, programs.nativeCommand(Service.COORDINATOR, more));
             }
             Path java = java(terminal);
-            List<String> more = Programs.options(terminal.variable("ASHLAR_DEV_JAVA_OPTS", ""));
             return Map.of(
                     Service.STORE, programs.jvm(java, Service.STORE, more),
                     Service.COORDINATOR, programs.jvm(java, Service.COORDINATOR, more));
