@@ -1,14 +1,10 @@
 package dev.ashlar.common.admission;
 
-import java.util.function.LongSupplier;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -44,7 +40,12 @@ public final class Load {
 
     /** @param strangers null for the load of the strangers itself */
     private Load(
-            Budget budget, Account account, ConcurrencyLimits limits, ConcurrencyLimit concurrency, Supplier<RuntimeException> refusal, Load strangers) {
+            Budget budget,
+            Account account,
+            ConcurrencyLimits limits,
+            ConcurrencyLimit concurrency,
+            Supplier<RuntimeException> refusal,
+            Load strangers) {
         this.refusal = refusal;
         this.limits = limits;
         this.concurrency = concurrency;

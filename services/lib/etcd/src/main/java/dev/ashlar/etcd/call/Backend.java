@@ -6,10 +6,10 @@ import java.util.Optional;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.MemberListResponse;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;

@@ -3,10 +3,12 @@ package dev.ashlar.etcd.call;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
@@ -77,7 +79,9 @@ public final class EtcdLoad {
         concurrency.enqueue(() -> context.runOnContext(admitted::complete));
         return admitted.future()
                 .compose(_ -> runEntered(concurrency, () -> {
-                    if (System.nanoTime() - queuedNanos >= TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) { throw load.refuse(); }
+                    if (System.nanoTime() - queuedNanos >= TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {
+                        throw load.refuse();
+                    }
                     return work.get();
                 }));
     }
@@ -95,5 +99,4 @@ public final class EtcdLoad {
             concurrency.left(nowNanos - sinceNanos, nowNanos);
         });
     }
-
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.etcd.feed;
 
-import dev.ashlar.etcd.call.EtcdLoad;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -18,10 +17,11 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.impl.ContextInternal;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
-import dev.ashlar.common.admission.Load;
+import dev.ashlar.etcd.call.EtcdLoad;
 import dev.ashlar.mvcc.ChangeQuery;
 import dev.ashlar.mvcc.Changes;
 
@@ -143,8 +143,8 @@ public final class ChangePages {
 
     private Future<Reservation> reserve(long bytes) {
         // The wait is for all readers of the page, so no single client ends it.
-        return EtcdLoad.reserve(load, 
-                Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future());
+        return EtcdLoad.reserve(
+                load, Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future());
     }
 
     private Future<Page> read(Wanted wanted, boolean isSmall, Reservation memory) {

@@ -1,18 +1,18 @@
 package dev.ashlar.etcd.server;
 
-import dev.ashlar.etcd.call.EtcdLoad;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.access.Logins;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Checks;
+import dev.ashlar.etcd.call.EtcdLoad;
 import dev.ashlar.etcd.call.Method;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.AlarmRequest;
 import dev.ashlar.etcd.proto.AuthDisableRequest;
 import dev.ashlar.etcd.proto.AuthEnableRequest;

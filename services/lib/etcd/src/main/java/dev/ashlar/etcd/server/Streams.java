@@ -6,9 +6,9 @@ import java.util.Map;
 
 import io.vertx.core.Context;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.watch.WatchStream;
 import dev.ashlar.mvcc.EtcdError;
 

@@ -3,9 +3,9 @@ package dev.ashlar.etcd.watch;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.mvcc.EtcdError;

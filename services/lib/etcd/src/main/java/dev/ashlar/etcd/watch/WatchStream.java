@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 
 import io.vertx.core.Context;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.feed.Page;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.call;
 
+import dev.ashlar.common.admission.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

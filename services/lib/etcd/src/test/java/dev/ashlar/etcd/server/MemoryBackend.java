@@ -1,6 +1,5 @@
 package dev.ashlar.etcd.server;
 
-import dev.ashlar.etcd.call.EtcdLoad;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -19,15 +18,16 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
+import dev.ashlar.etcd.call.EtcdLoad;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyValue;

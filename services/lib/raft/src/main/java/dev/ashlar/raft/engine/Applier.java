@@ -9,9 +9,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.Scope;
@@ -109,7 +106,9 @@ final class Applier {
                 // Scopes matter only to the leader that proposed the entry, and others may have to load the payload.
                 visibility.deferred(index, Scope.ALL, engine.now());
             } else {
-                batch.get().commands().forEach(command -> visibility.deferred(index, state.scopeOf(command), engine.now()));
+                batch.get()
+                        .commands()
+                        .forEach(command -> visibility.deferred(index, state.scopeOf(command), engine.now()));
             }
         }
     }

@@ -1,9 +1,9 @@
 package dev.ashlar.raft.engine;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.NavigableMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 import dev.ashlar.raft.Scope;
 

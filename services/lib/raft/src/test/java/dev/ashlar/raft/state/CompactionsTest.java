@@ -1,6 +1,5 @@
 package dev.ashlar.raft.state;
 
-import org.awaitility.Awaitility;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -10,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,8 +46,8 @@ class CompactionsTest {
                 Register register = new Register(slow, directory.resolve("state"))) {
             fill(register, 60);
             CompletableFuture<Void> compaction = compact(register);
-            await(() -> register.live().callShort(db -> db.getLongProperty("rocksdb.num-entries-active-mem-table"))
-                    == 0);
+            await(() ->
+                    register.live().callShort(db -> db.getLongProperty("rocksdb.num-entries-active-mem-table")) == 0);
 
             await(register::isReadyToInstall);
 

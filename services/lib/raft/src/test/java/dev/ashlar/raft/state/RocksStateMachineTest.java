@@ -69,12 +69,14 @@ class RocksStateMachineTest {
         OutcomeCounter second = new OutcomeCounter("fault");
         register.apply(new LogEntry(1, List.of(earlier.bytes()), List.of(earlier)));
 
-        assertThatThrownBy(() -> register.apply(
-                        new LogEntry(2, List.of(first.bytes(), second.bytes()), List.of(first, second))))
+        assertThatThrownBy(() ->
+                        register.apply(new LogEntry(2, List.of(first.bytes(), second.bytes()), List.of(first, second))))
                 .hasMessage("planted fault");
         register.close();
 
-        assertThat(List.of(earlier, first, second)).map(command -> command.failed).containsExactly(1, 0, 0);
+        assertThat(List.of(earlier, first, second))
+                .map(command -> command.failed)
+                .containsExactly(1, 0, 0);
         assertThat(List.of(earlier, first, second)).allMatch(command -> command.applied == 0);
     }
 
