@@ -1,5 +1,7 @@
 package dev.ashlar.store.keyspace;
 
+import dev.ashlar.etcd.proto.RequestOp;
+import java.util.List;
 import java.io.IOException;
 import java.util.stream.Stream;
 
@@ -125,16 +127,25 @@ public final class KeyspaceSubmission implements Command {
 
     /** The number of steps, or as many as an entry may have when one of them is for a range or a revision. */
     public static int rows(TxnRequest txn) {
-        boolean hasRange = txn.getCompareList().stream()
-                        .anyMatch(compare -> !compare.getRangeEnd().isEmpty())
-                || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                        .anyMatch(step -> step.hasRequestTxn()
-                                || !step.getRequestRange().getRangeEnd().isEmpty()
-                                || step.getRequestRange().getRevision() > 0
-                                || !step.getRequestDeleteRange().getRangeEnd().isEmpty());
+        boolean hasRange = hasRange(txn.getSuccessList()) || hasRange(txn.getFailureList());
+        for (int i = 0; i < txn.getCompareCount(); i++) {
+            hasRange |= !txn.getCompare(i).getRangeEnd().isEmpty();
+        }
         return hasRange
                 ? Limits.ENTRY_ROWS_MAX
                 : 1 + txn.getCompareCount() + Math.max(txn.getSuccessCount(), txn.getFailureCount());
+    }
+
+    private static boolean hasRange(List<RequestOp> steps) {
+        for (RequestOp step : steps) {
+            if (step.hasRequestTxn()
+                    || !step.getRequestRange().getRangeEnd().isEmpty()
+                    || step.getRequestRange().getRevision() > 0
+                    || !step.getRequestDeleteRange().getRangeEnd().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override

@@ -2,31 +2,121 @@ package dev.ashlar.etcd.call;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 
+import com.google.protobuf.ByteOutput;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 
+import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
+import dev.ashlar.etcd.proto.KeyValue;
 
-/** Encoding of answers. */
+/** Encoding of responses. */
 public final class Answers {
-    /** Every answer of etcd's API has its header in this field. */
+    /** Every response of etcd's API has its header in this field. */
     private static final int HEADER_FIELD = 1;
+
+    /**
+     * Limit for the arrays of a list. A native executable maps new pages for each array above 128 KiB, and unmaps them at the next
+     * collection, which would take a fifth of the list's CPU time.
+     */
+    static final int PIECE_BYTES_MAX = 60 << 10;
 
     private Answers() {}
 
-    /** Encodes an answer that lacks its header, with the header in front. Parsers accept fields in any order. */
-    public static byte[] encode(ResponseHeader header, Message answer) {
-        int size = CodedOutputStream.computeMessageSize(HEADER_FIELD, header) + answer.getSerializedSize();
-        byte[] bytes = new byte[size];
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    /** Encodes a response that lacks its header, with the header in front. Parsers accept fields in any order. */
+    public static ByteString encode(ResponseHeader header, Message answer) {
         try {
-            out.writeMessage(HEADER_FIELD, header);
-            answer.writeTo(out);
-            out.checkNoSpaceLeft();
+            return answer instanceof RangeResponse list && list.getSerializedSize() > PIECE_BYTES_MAX
+                    ? inPieces(header, list)
+                    : whole(header, answer);
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
-        return bytes;
+    }
+
+    private static ByteString whole(ResponseHeader header, Message answer) throws IOException {
+        byte[] bytes = new byte[CodedOutputStream.computeMessageSize(HEADER_FIELD, header) + answer.getSerializedSize()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.writeMessage(HEADER_FIELD, header);
+        answer.writeTo(out);
+        out.checkNoSpaceLeft();
+        return UnsafeByteOperations.unsafeWrap(bytes);
+    }
+
+    /** The same bytes as {@link #whole}. */
+    private static ByteString inPieces(ResponseHeader header, RangeResponse list) throws IOException {
+        List<ByteString> pieces = new ArrayList<>();
+        pieces.add(whole(header, RangeResponse.getDefaultInstance()));
+        for (int from = 0, to = 0; from < list.getKvsCount(); from = to) {
+            int size = sizeInList(list.getKvs(to++));
+            while (to < list.getKvsCount() && size + sizeInList(list.getKvs(to)) <= PIECE_BYTES_MAX) {
+                size += sizeInList(list.getKvs(to++));
+            }
+            byte[] bytes = new byte[size];
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+            for (int i = from; i < to; i++) {
+                out.writeMessage(RangeResponse.KVS_FIELD_NUMBER, list.getKvs(i));
+            }
+            out.checkNoSpaceLeft();
+            pieces.add(UnsafeByteOperations.unsafeWrap(bytes));
+        }
+        pieces.add(list.toBuilder().clearKvs().build().toByteString());
+        return ByteString.copyFrom(pieces);
+    }
+
+    private static int sizeInList(KeyValue item) {
+        return CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, item);
+    }
+
+    /** The arrays of which an encoded response consists, in their order. They are shared where possible, and must not be changed. */
+    public static List<byte[]> arraysOf(ByteString encoded) {
+        Collector arrays = new Collector();
+        try {
+            UnsafeByteOperations.unsafeWriteTo(encoded, arrays);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return arrays.found;
+    }
+
+    private static final class Collector extends ByteOutput {
+        private final List<byte[]> found = new ArrayList<>();
+
+        @Override
+        public void writeLazy(byte[] bytes, int from, int length) {
+            if (length == bytes.length) {
+                found.add(bytes);
+            } else {
+                write(bytes, from, length);
+            }
+        }
+
+        @Override
+        public void writeLazy(ByteBuffer bytes) {
+            write(bytes);
+        }
+
+        @Override
+        public void write(byte one) {
+            found.add(new byte[] {one});
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) {
+            write(ByteBuffer.wrap(bytes, from, length));
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) {
+            byte[] copy = new byte[bytes.remaining()];
+            bytes.get(copy);
+            found.add(copy);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.call;
 
+import com.google.protobuf.ByteString;
 import java.io.OutputStream;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public interface Backend {
      * Answers a call of {@link Method.By#LEADER}, whichever store leads the keys. The answer has its header. The leader
      * checks the caller's login, where etcd's users have logins.
      */
-    Future<byte[]> ask(Method method, Message request, Caller caller);
+    Future<ByteString> ask(Method method, Message request, Caller caller);
 
     /**
      * The first keys of a range, about a mebibyte of them, whichever store leads the keys. The answer has its header and says

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.http;
 
+import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 
 import io.netty.channel.ChannelHandlerContext;
@@ -12,15 +13,17 @@ import static io.netty.handler.codec.http2.Http2Flags.END_HEADERS;
 import static io.netty.handler.codec.http2.Http2Flags.END_STREAM;
 
 /**
- * Writer of a connection's frames. All frames of one round of the event loop leave in one buffer and one system call.
+ * Writer of a connection's frames. All frames of one round of the event loop leave in one system call.
  */
 final class FrameWriter {
     /** Limit for the payload of a frame in both directions: the one that every peer must accept. */
     static final int PAYLOAD_BYTES_MAX = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
     private static final int FIRST_BYTES = 1 << 10;
-    /** Size from which frames leave at once, so that the channel knows how much the client has to read. */
-    private static final int GATHERED_BYTES_MAX = 32 << 10;
+    /** Size from which frames leave at once. With one more frame it stays below the channel's high water mark of 64 KiB. */
+    private static final int GATHERED_BYTES_MAX = 46 << 10;
+    /** A longer payload goes to the channel as a buffer of its own, which saves a copy. */
+    private static final int COPIED_BYTES_MAX = 8 << 10;
     /** HPACK's instruction that the dynamic table has the size 0, which suits whatever size a client permits. */
     private static final byte NO_TABLE = 0x20;
 
@@ -28,6 +31,9 @@ final class FrameWriter {
     private final Runnable flush = this::flushWhenDue;
     private byte[] bytes = new byte[FIRST_BYTES];
     private int size;
+    /** Bytes that the channel has, and that are not flushed yet. */
+    private int writtenBytes;
+
     private boolean isFlushDue;
     private boolean hasSentHeaders;
 
@@ -80,9 +86,18 @@ final class FrameWriter {
         append(encoded, 0, encoded.length);
     }
 
+    /** The data must not be changed afterwards. */
     void data(int stream, byte[] data, int from, int length) {
-        head(length, Http2FrameTypes.DATA, 0, stream);
-        append(data, from, length);
+        if (length <= COPIED_BYTES_MAX) {
+            head(length, Http2FrameTypes.DATA, 0, stream);
+            append(data, from, length);
+            return;
+        }
+        head(length, 0, Http2FrameTypes.DATA, 0, stream);
+        writeGathered();
+        var unused = context.write(Unpooled.wrappedBuffer(data, from, length));
+        writtenBytes += length;
+        flushLater();
     }
 
     /** Ends a stream that has no trailers. */
@@ -91,10 +106,15 @@ final class FrameWriter {
     }
 
     private void head(int length, byte type, int flags, int stream) {
-        if (size >= GATHERED_BYTES_MAX) {
+        head(length, length, type, flags, stream);
+    }
+
+    /** @param appended bytes of the payload that follow in the buffer */
+    private void head(int length, int appended, byte type, int flags, int stream) {
+        if (writtenBytes + size >= GATHERED_BYTES_MAX) {
             flush();
         }
-        int needed = size + Http2CodecUtil.FRAME_HEADER_LENGTH + length;
+        int needed = size + Http2CodecUtil.FRAME_HEADER_LENGTH + appended;
         if (needed > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(needed, 2 * bytes.length));
         }
@@ -102,6 +122,10 @@ final class FrameWriter {
         bytes[size++] = type;
         bytes[size++] = (byte) flags;
         number(stream, Integer.BYTES);
+        flushLater();
+    }
+
+    private void flushLater() {
         if (!isFlushDue) {
             isFlushDue = true;
             context.executor().execute(flush);
@@ -126,10 +150,19 @@ final class FrameWriter {
 
     /** Sends the gathered frames. */
     void flush() {
+        writeGathered();
+        if (writtenBytes > 0) {
+            writtenBytes = 0;
+            context.flush();
+        }
+    }
+
+    private void writeGathered() {
         int length = size;
         if (length > 0) {
             size = 0;
-            var unused = context.writeAndFlush(context.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
+            writtenBytes += length;
+            var unused = context.write(context.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 
 import com.google.protobuf.Message;
@@ -49,7 +50,7 @@ public final class Call {
 
     private long deadline = NO_TIMER;
     private boolean isWorking;
-    private Future<byte[]> result;
+    private Future<ByteString> result;
     /** How the call has ended for its client; null before. */
     private Optional<EtcdError> outcome;
 
@@ -90,7 +91,7 @@ public final class Call {
     }
 
     /** What the work of a unary call came to, even if its client has given up before. Empty when no work has begun. */
-    public Optional<Future<byte[]>> result() {
+    public Optional<Future<ByteString>> result() {
         return Optional.ofNullable(result);
     }
 
@@ -169,7 +170,7 @@ public final class Call {
         listener.ended(this, error, System.nanoTime() - beganNanos);
     }
 
-    private void worked(AsyncResult<byte[]> response) {
+    private void worked(AsyncResult<ByteString> response) {
         isWorking = false;
         if (isOver()) {
             report(response.succeeded() ? Optional.empty() : outcome);
@@ -202,7 +203,7 @@ public final class Call {
                 return;
             }
             onlyRequest = request;
-            Future<byte[]> response = service.answer(method, request, caller);
+            Future<ByteString> response = service.answer(method, request, caller);
             result = response;
             isWorking = true;
             response.onComplete(Call.this::worked);

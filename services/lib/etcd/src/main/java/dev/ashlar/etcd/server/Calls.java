@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -31,7 +32,6 @@ import dev.ashlar.mvcc.EtcdException;
 
 /** Answers to all calls that have one answer, for gRPC and JSON. Belongs to one event loop. */
 final class Calls {
-    private static final byte[] EMPTY = {};
     private final Vertx vertx;
     private final Backend backend;
     private final Maintenance maintenance;
@@ -43,7 +43,7 @@ final class Calls {
     }
 
     /** The encoded answer. Fails with an {@link EtcdException}. */
-    Future<byte[]> answer(Method method, Message request, Caller caller) {
+    Future<ByteString> answer(Method method, Message request, Caller caller) {
         if (method == Method.MEMBER_LIST && backend.isGuest()) {
             return Future.succeededFuture(maintenance.membersForGuest(caller));
         }
@@ -64,11 +64,11 @@ final class Calls {
         return permitted(method, request, caller);
     }
 
-    private Future<byte[]> permitted(Method method, Message request, Caller caller) {
+    private Future<ByteString> permitted(Method method, Message request, Caller caller) {
         try {
             Checks.check(request);
             Runnable end = begin(method, request);
-            Future<byte[]> response = isLimited(request)
+            Future<ByteString> response = isLimited(request)
                     ? EtcdLoad.withinLimit(backend.load(), () -> run(method, request, caller))
                     : run(method, request, caller);
             return response.onComplete(done -> end.run());
@@ -94,7 +94,7 @@ final class Calls {
         return waits ? load.waiter(request.getSerializedSize()) : load.request(request.getSerializedSize());
     }
 
-    private Future<byte[]> run(Method method, Message request, Caller caller) {
+    private Future<ByteString> run(Method method, Message request, Caller caller) {
         try {
             return switch (method.by()) {
                 case LEADER -> byLeader(method, request, caller);
@@ -107,18 +107,18 @@ final class Calls {
         }
     }
 
-    private Future<byte[]> here(Method method, Message request, Caller caller) {
+    private Future<ByteString> here(Method method, Message request, Caller caller) {
         return switch (method) {
             case STATUS -> maintenance.status();
             case MEMBER_LIST -> maintenance.members((MemberListRequest) request, caller);
             case ALARM -> maintenance.alarm((AlarmRequest) request);
             // As in etcd, this response has no header.
-            case DEFRAGMENT -> maintenance.defragment().map(EMPTY);
+            case DEFRAGMENT -> maintenance.defragment().map(ByteString.EMPTY);
             default -> Future.failedFuture(EtcdError.NOT_SERVED.exception());
         };
     }
 
-    private Future<byte[]> byLeader(Method method, Message request, Caller caller) {
+    private Future<ByteString> byLeader(Method method, Message request, Caller caller) {
         return switch (request) {
             case AuthStatusRequest status
             when backend.asksForTokens() ->
@@ -151,7 +151,7 @@ final class Calls {
         return none ? Future.succeededFuture("") : vertx.executeBlocking(() -> Logins.storedPassword(password), false);
     }
 
-    private Future<byte[]> answered(Message answer) {
+    private Future<ByteString> answered(Message answer) {
         return backend.current().map(revision -> Answers.encode(backend.header(revision), answer));
     }
 }

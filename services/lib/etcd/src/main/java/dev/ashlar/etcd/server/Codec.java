@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 
 import com.google.protobuf.Message;
@@ -36,7 +37,7 @@ interface Codec {
     void read(Receiver receiver);
 
     /** Sends the response of a unary call, and ends the call. */
-    void respond(byte[] response);
+    void respond(ByteString response);
 
     /** Sends one response of a stream. */
     void send(byte[] response);

@@ -1,5 +1,8 @@
 package dev.ashlar.etcd.server;
 
+import dev.ashlar.etcd.call.Answers;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -185,22 +188,28 @@ final class GrpcCodec implements Codec {
     }
 
     @Override
-    public void respond(byte[] response) {
+    public void respond(ByteString response) {
         send(response);
         stream.end(OK);
     }
 
     @Override
     public void send(byte[] response) {
+        send(UnsafeByteOperations.unsafeWrap(response));
+    }
+
+    private void send(ByteString response) {
         begin();
-        int copied = response.length <= COPIED_BYTES_MAX ? response.length : 0;
-        stream.write(ByteBuffer.allocate(PREFIX_BYTES + copied)
+        boolean isCopied = response.size() <= COPIED_BYTES_MAX;
+        ByteBuffer first = ByteBuffer.allocate(PREFIX_BYTES + (isCopied ? response.size() : 0))
                 .put((byte) 0)
-                .putInt(response.length)
-                .put(response, 0, copied)
-                .array());
-        if (copied < response.length) {
-            stream.write(response);
+                .putInt(response.size());
+        if (isCopied) {
+            response.copyTo(first);
+        }
+        stream.write(first.array());
+        if (!isCopied) {
+            Answers.arraysOf(response).forEach(stream::write);
         }
     }
 

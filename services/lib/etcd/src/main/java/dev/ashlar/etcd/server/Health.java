@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ final class Health {
     }
 
     /** The response to {@code Health/Check} or {@code Health/List}. Throws when there are too many requests. */
-    Future<byte[]> answer(Method method, Message request) {
+    Future<ByteString> answer(Method method, Message request) {
         if (!isKnown(request)) {
             return Future.failedFuture(EtcdError.UNKNOWN_SERVICE.exception());
         }
@@ -44,7 +45,7 @@ final class Health {
                     : HealthListResponse.newBuilder()
                             .addStatuses(HealthListResponse.Entry.newBuilder().setValue(one))
                             .build();
-            return Future.succeededFuture(response.toByteArray());
+            return Future.succeededFuture(response.toByteString());
         });
     }
 

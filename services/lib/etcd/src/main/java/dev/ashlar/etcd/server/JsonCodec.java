@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -25,8 +26,8 @@ final class JsonCodec implements Codec {
     private static final int BODY_BYTES_MAX = 2 * Checks.REQUEST_BYTES_MAX;
 
     private static final int LONG_BYTES = 64 << 10;
-    /** The encoded response, and its text, which Base64 and names make half as long again. */
-    private static final double CONVERSION_COPIES = 2.5;
+    /** The encoded response, its copy in one array, and its text, which Base64 and names make half as long again. */
+    private static final double CONVERSION_COPIES = 3.5;
 
     private final Vertx vertx;
     private final Exchange exchange;
@@ -90,16 +91,16 @@ final class JsonCodec implements Codec {
     // ---- Responses
 
     @Override
-    public void respond(byte[] response) {
-        if (response.length < LONG_BYTES) {
-            Refusals.json(exchange, 200, Json.write(response, method.answer()));
+    public void respond(ByteString response) {
+        if (response.size() < LONG_BYTES) {
+            Refusals.json(exchange, 200, Json.write(response.toByteArray(), method.answer()));
             return;
         }
         // The conversion of a large response would hold up the other connections of this event loop.
         // This reservation takes over from that of the read, which was nearly as large.
         Reservation memory = exchange.account().empty(Resource.RESPONSE_BYTES);
-        memory.resize((long) (CONVERSION_COPIES * response.length));
-        vertx.executeBlocking(() -> JsonWriter.parts(response, Json.description(method.answer())), false)
+        memory.resize((long) (CONVERSION_COPIES * response.size()));
+        vertx.executeBlocking(() -> JsonWriter.parts(response.toByteArray(), Json.description(method.answer())), false)
                 .onSuccess(parts -> {
                     hasBegun = true;
                     exchange.begin(

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -29,7 +30,7 @@ final class KeepAlives implements StreamCalls.Requests {
     private final MessageStream answers;
     private final Promise<Void> over = Promise.promise();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private final Deque<Future<byte[]>> underWay = new ArrayDeque<>();
+    private final Deque<Future<ByteString>> underWay = new ArrayDeque<>();
     private boolean hasAllRequests;
     private boolean isProceeding;
 
@@ -87,9 +88,9 @@ final class KeepAlives implements StreamCalls.Requests {
         if (underWay.isEmpty() || !underWay.element().isComplete()) {
             return false;
         }
-        Future<byte[]> answer = underWay.remove();
+        Future<ByteString> answer = underWay.remove();
         if (answer.succeeded()) {
-            answers.send(answer.result());
+            answers.send(answer.result().toByteArray());
         } else {
             end(Optional.of(Refusals.errorOf(answer.cause())));
         }
@@ -101,7 +102,7 @@ final class KeepAlives implements StreamCalls.Requests {
             return false;
         }
         Waiting next = waiting.remove();
-        Future<byte[]> answer = backend.ask(Method.LEASE_KEEP_ALIVE, next.request(), caller);
+        Future<ByteString> answer = backend.ask(Method.LEASE_KEEP_ALIVE, next.request(), caller);
         underWay.add(answer);
         answer.onComplete(done -> {
             next.end().run();

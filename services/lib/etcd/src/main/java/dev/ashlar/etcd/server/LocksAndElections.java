@@ -57,7 +57,7 @@ final class LocksAndElections {
         this.calls = calls;
     }
 
-    Future<byte[]> answer(Message request) {
+    Future<ByteString> answer(Message request) {
         return switch (request) {
             case LockRequest lock ->
                 enter(lock.getName(), lock.getLease(), Optional.empty())
@@ -197,7 +197,7 @@ final class LocksAndElections {
 
     // ---- Elections
 
-    private Future<byte[]> leader(LeaderRequest request) {
+    private Future<ByteString> leader(LeaderRequest request) {
         return calls.ask(Method.RANGE, oldest(request.getName())).compose(answer -> {
             Optional<KeyValue> first =
                     ((RangeResponse) answer).getKvsList().stream().findFirst();
@@ -208,7 +208,7 @@ final class LocksAndElections {
         });
     }
 
-    private Future<byte[]> proclaim(ProclaimRequest request) {
+    private Future<ByteString> proclaim(ProclaimRequest request) {
         LeaderKey leader = request.getLeader();
         RequestOp put = RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder()
@@ -222,7 +222,7 @@ final class LocksAndElections {
                         : Future.failedFuture(EtcdError.NOT_ELECTED.exception()));
     }
 
-    private Future<byte[]> resign(ResignRequest request) {
+    private Future<ByteString> resign(ResignRequest request) {
         LeaderKey leader = request.getLeader();
         RequestOp delete = RequestOp.newBuilder()
                 .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(leader.getKey()))

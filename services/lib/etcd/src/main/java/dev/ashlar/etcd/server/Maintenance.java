@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.function.BooleanSupplier;
 
 import com.google.protobuf.Message;
@@ -52,7 +53,7 @@ final class Maintenance {
     }
 
     /** Responds without a leader, too: an operator needs the status most then. */
-    Future<byte[]> status() {
+    Future<ByteString> status() {
         Future<Long> current = backend.status().getLeader() == 0
                 ? Future.failedFuture(EtcdError.NO_LEADER.exception())
                 : backend.current();
@@ -73,7 +74,7 @@ final class Maintenance {
         });
     }
 
-    Future<byte[]> alarm(AlarmRequest request) {
+    Future<ByteString> alarm(AlarmRequest request) {
         return switch (request.getAction()) {
             case GET ->
                 backend.caughtUp().map(revision -> {
@@ -127,14 +128,14 @@ final class Maintenance {
         });
     }
 
-    Future<byte[]> members(MemberListRequest request, Caller caller) {
+    Future<ByteString> members(MemberListRequest request, Caller caller) {
         Future<Long> revision =
                 request.getLinearizable() ? backend.current() : Future.succeededFuture(backend.revision());
         return revision.compose(known -> backend.members(caller).map(members -> encoded(known, members)));
     }
 
     /** The members for a client that asks before it logs in, as Patroni does. It learns only the URL that it has used. */
-    byte[] membersForGuest(Caller caller) {
+    ByteString membersForGuest(Caller caller) {
         return encoded(
                 0,
                 MemberListResponse.newBuilder()
@@ -147,7 +148,7 @@ final class Maintenance {
         return backend.header(0).getMemberId();
     }
 
-    private byte[] encoded(long revision, Message response) {
+    private ByteString encoded(long revision, Message response) {
         return Answers.encode(backend.header(revision), response);
     }
 }

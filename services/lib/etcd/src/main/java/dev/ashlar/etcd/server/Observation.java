@@ -88,6 +88,6 @@ final class Observation {
     private void send(KeyValue leader, long revision) {
         answers.send(Answers.encode(
                 backend.header(revision),
-                LeaderResponse.newBuilder().setKv(leader).build()));
+                LeaderResponse.newBuilder().setKv(leader).build()).toByteArray());
     }
 }

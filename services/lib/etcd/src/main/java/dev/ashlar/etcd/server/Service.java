@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +44,7 @@ final class Service {
     }
 
     /** The encoded response of a unary call. */
-    Future<byte[]> answer(Method method, Message request, Caller caller) {
+    Future<ByteString> answer(Method method, Message request, Caller caller) {
         return method == Method.HEALTH || method == Method.HEALTH_LIST
                 ? health.answer(method, request)
                 : calls.answer(method, request, caller);

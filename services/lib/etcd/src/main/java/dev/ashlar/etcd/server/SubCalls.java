@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.server;
 
+import com.google.protobuf.ByteString;
 import java.util.function.Predicate;
 
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -71,7 +72,7 @@ final class SubCalls {
     }
 
     /** The encoded answer to the whole call, with the newest revision in its header. */
-    Future<byte[]> answered(Message answer) {
+    Future<ByteString> answered(Message answer) {
         return backend.current().map(revision -> Answers.encode(backend.header(revision), answer));
     }
 

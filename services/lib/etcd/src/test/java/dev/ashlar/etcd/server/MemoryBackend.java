@@ -118,7 +118,7 @@ final class MemoryBackend implements Backend {
     }
 
     @Override
-    public Future<byte[]> ask(Method method, Message request, Caller caller) {
+    public Future<ByteString> ask(Method method, Message request, Caller caller) {
         if (!hasLeader) {
             return Future.failedFuture(EtcdError.NO_LEADER.exception());
         }

@@ -10,22 +10,31 @@ import dev.ashlar.raft.wire.Operation;
 
 /** The commands that {@link CommandQueue} has chosen for one log entry. Engine thread only. */
 final class EntryDraft {
+    /** Limit for the rows of an entry with commands of several tenants, each of which waits for the work of the others. */
+    static final int SHARED_ROWS_MAX = Limits.ENTRY_ROWS_MAX / 4;
+
     private final List<Queued> chosen = new ArrayList<>();
     private final List<byte[]> encoded = new ArrayList<>();
     private final List<Command> origins = new ArrayList<>();
     private long bytes;
     private long rows;
     private long memoryBytes;
+    private boolean isShared;
 
     /** Whether the entry can take another command. The one that reaches a limit of work is its last. */
     boolean hasRoomFor(Queued next) {
-        return rows < Limits.ENTRY_ROWS_MAX
+        return rows < (isSharedWith(next) ? SHARED_ROWS_MAX : Limits.ENTRY_ROWS_MAX)
                 && memoryBytes < Limits.ENTRY_MEMORY_BYTES_MAX
                 && encoded.size() < Limits.BATCH_COMMANDS_MAX
                 && (bytes == 0 || bytes + next.bytes <= Limits.BATCH_BYTES_MAX);
     }
 
+    private boolean isSharedWith(Queued next) {
+        return isShared || (!chosen.isEmpty() && chosen.getFirst().command.tenant() != next.command.tenant());
+    }
+
     void add(Queued next) {
+        isShared = isSharedWith(next);
         chosen.add(next);
         // Steady keep-alives would otherwise keep a command of the largest size out of every entry.
         bytes += next.command.priority() == Command.Priority.KEEP_ALIVE ? 0 : next.bytes;

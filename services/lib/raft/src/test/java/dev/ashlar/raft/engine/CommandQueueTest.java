@@ -98,6 +98,17 @@ class CommandQueueTest {
     }
 
     @Test
+    void anEntryIsShorterWhenTenantsShareIt() {
+        IntStream.range(0, 900).forEach(i -> offer(NOISY, "txn", 128));
+        assertThat(next()).hasSize(Limits.ENTRY_ROWS_MAX / 128);
+
+        offer(QUIET, "put", 1);
+
+        assertThat(next()).hasSize(1 + EntryDraft.SHARED_ROWS_MAX / 128);
+        assertThat(next()).hasSize(Limits.ENTRY_ROWS_MAX / 128);
+    }
+
+    @Test
     void tenantsShareTheMeasuredTimeAndNotTheNumberOfCommands() {
         for (int i = 0; i < 200; i++) {
             offer(NOISY, "slow", Limits.ENTRY_ROWS_MAX).nanos = 10_000_000;

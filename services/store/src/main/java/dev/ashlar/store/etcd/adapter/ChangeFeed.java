@@ -1,6 +1,8 @@
 package dev.ashlar.store.etcd.adapter;
 
 import dev.ashlar.etcd.call.EtcdLoad;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -53,7 +55,7 @@ class ChangeFeed {
             return local.changes(number, query);
         }
         return leader.changes(number, ForwardedChanges.request(query))
-                .map(response -> ForwardedChanges.page(query, response))
+                .map(response -> ForwardedChanges.page(query, response.toByteArray()))
                 // A replica that knows the keyspace will catch up, and the watch waits for that.
                 .recover(cause -> Future.failedFuture(
                         seen.isPresent() && cause instanceof EtcdException ? EtcdError.NO_LEADER.exception() : cause));
@@ -65,7 +67,7 @@ class ChangeFeed {
     }
 
     /** The encoded response to another store's {@link ChangesRequest}. Its memory is reserved until the listeners return. */
-    Future<byte[]> serve(int number, byte[] body) {
+    Future<ByteString> serve(int number, byte[] body) {
         Optional<Seen> seen = local.seen(number);
         if (seen.isEmpty()) {
             return Future.failedFuture((local.isSettled() ? EtcdError.NO_KEYSPACE : EtcdError.NO_LEADER).exception());
@@ -75,7 +77,7 @@ class ChangeFeed {
             return Future.failedFuture(EtcdError.NO_REPLICA.exception());
         }
         try {
-            Promise<byte[]> response = Promise.promise();
+            Promise<ByteString> response = Promise.promise();
             serve(number, ChangesRequest.parseFrom(body), response);
             return response.future();
         } catch (InvalidProtocolBufferException broken) {
@@ -83,7 +85,7 @@ class ChangeFeed {
         }
     }
 
-    private void serve(int number, ChangesRequest request, Promise<byte[]> response) {
+    private void serve(int number, ChangesRequest request, Promise<ByteString> response) {
         if (request.getBytesMax() > 0) {
             int bytesMax = Math.min(request.getBytesMax(), ChangePages.PAGE_BYTES);
             boolean isSmall = request.getStrict() && bytesMax <= ChangePages.SMALL_PAGE_BYTES;
@@ -93,7 +95,7 @@ class ChangeFeed {
             return;
         }
         // A store of version 0.1 takes only whole revisions. Most of them fit into a page.
-        Promise<byte[]> page = Promise.promise();
+        Promise<ByteString> page = Promise.promise();
         page.future().onComplete(response::complete, cause -> {
             if (cause instanceof EtcdException refused && refused.error() == EtcdError.ANSWER_TOO_LARGE) {
                 int bytesMax = ForwardedChanges.WHOLE_BYTES_MAX;
@@ -109,7 +111,7 @@ class ChangeFeed {
         return new ChangeQuery(request.getRevision(), 0, request.getPrevKv(), bytesMax, false);
     }
 
-    private void send(int number, ChangeQuery query, long bytes, boolean mustBeWhole, Promise<byte[]> response) {
+    private void send(int number, ChangeQuery query, long bytes, boolean mustBeWhole, Promise<ByteString> response) {
         EtcdLoad.reserve(load.ofKeyspace(number), Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future())
                 .onFailure(response::fail)
                 .onSuccess(memory -> local.changes(number, query)
@@ -117,7 +119,7 @@ class ChangeFeed {
                             if (mustBeWhole && page.isPartial()) {
                                 throw EtcdError.ANSWER_TOO_LARGE.exception();
                             }
-                            return ForwardedChanges.response(page);
+                            return UnsafeByteOperations.unsafeWrap(ForwardedChanges.response(page));
                         })
                         .onComplete(encoded -> {
                             try (memory) {

@@ -108,7 +108,7 @@ public final class EtcdBackend implements Backend {
     // ---- Calls of the leader
 
     @Override
-    public Future<byte[]> ask(Method method, Message request, Caller caller) {
+    public Future<ByteString> ask(Method method, Message request, Caller caller) {
         if (request instanceof AuthenticateRequest login) {
             return login(login, caller);
         }
@@ -134,7 +134,7 @@ public final class EtcdBackend implements Backend {
                 });
     }
 
-    private Future<byte[]> login(AuthenticateRequest login, Caller caller) {
+    private Future<ByteString> login(AuthenticateRequest login, Caller caller) {
         if (permissions.areNeeded()) {
             return Future.succeededFuture(Answers.encode(header(0), permissions.loginByToken(caller, login)));
         }

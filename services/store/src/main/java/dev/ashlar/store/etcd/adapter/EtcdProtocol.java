@@ -1,5 +1,7 @@
 package dev.ashlar.store.etcd.adapter;
 
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +43,7 @@ import dev.ashlar.store.keyspace.KeyspaceSubmission;
  * Calls of etcd's API as requests for the leader, in the form that {@link EtcdRoute} receives. A result is a completed
  * future: the encoded response, or the leader's error.
  */
-final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]>> {
+final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<ByteString>> {
     private static final int SHORT_TXN_ROWS = 8;
 
     /**
@@ -55,7 +57,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
             int keyspace,
             com.google.protobuf.Message message,
             Asker asker,
-            Supplier<Optional<Future<byte[]>>> here) {}
+            Supplier<Optional<Future<ByteString>>> here) {}
 
     private final String storeName;
 
@@ -72,7 +74,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     }
 
     @Override
-    public Optional<Future<List<Result<Future<byte[]>>>>> executeHere(int shard, List<Request> requests) {
+    public Optional<Future<List<Result<Future<ByteString>>>>> executeHere(int shard, List<Request> requests) {
         return requests.getFirst()
                 .here()
                 .get()
@@ -144,23 +146,23 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     }
 
     @Override
-    public Optional<List<Result<Future<byte[]>>>> decode(
+    public Optional<List<Result<Future<ByteString>>>> decode(
             int shard, List<Request> requests, Forwarded.Answered response, String store) {
         if (response.status() == 200) {
             byte[] body = response.body().getBytes();
             return isShort(requests.getFirst())
                     ? decodeBatch(shard, body, store)
-                    : Optional.of(List.of(new Result.Served<>(Future.succeededFuture(body), store)));
+                    : Optional.of(List.of(new Result.Served<>(Future.succeededFuture(UnsafeByteOperations.unsafeWrap(body)), store)));
         }
         // A version without etcd's API responds with 404.
-        Optional<Result<Future<byte[]>>> refusal = response.status() == 404
+        Optional<Result<Future<ByteString>>> refusal = response.status() == 404
                 ? Optional.of(new Result.Failed<>(Failure.unsupported(shard)))
                 : Optional.ofNullable(response.headers().get(EtcdRoute.ERROR))
                         .map(name -> refusal(shard, EtcdRoute.errorNamed(name), store));
         return refusal.map(same -> Collections.nCopies(requests.size(), same));
     }
 
-    private static Optional<List<Result<Future<byte[]>>>> decodeBatch(int shard, byte[] body, String store) {
+    private static Optional<List<Result<Future<ByteString>>>> decodeBatch(int shard, byte[] body, String store) {
         try {
             return Optional.of(ForwardedAnswers.parseFrom(body).getAnswersList().stream()
                     .map(response -> result(shard, response, store))
@@ -170,14 +172,14 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
         }
     }
 
-    private static Result<Future<byte[]>> result(int shard, ForwardedAnswer response, String store) {
+    private static Result<Future<ByteString>> result(int shard, ForwardedAnswer response, String store) {
         return response.getError().isEmpty()
                 ? new Result.Served<>(
-                        Future.succeededFuture(response.getAnswer().toByteArray()), store)
+                        Future.succeededFuture(response.getAnswer()), store)
                 : refusal(shard, EtcdRoute.errorNamed(response.getError()), store);
     }
 
-    private Result<Future<byte[]>> result(int shard, AsyncResult<byte[]> ended) {
+    private Result<Future<ByteString>> result(int shard, AsyncResult<ByteString> ended) {
         if (ended.succeeded()) {
             return new Result.Served<>(Future.succeededFuture(ended.result()), storeName);
         }
@@ -187,7 +189,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<byte[]
     }
 
     /** Two errors say that nothing was executed, for a reason that usually lasts a moment. All others are final. */
-    private static Result<Future<byte[]>> refusal(int shard, EtcdError error, String store) {
+    private static Result<Future<ByteString>> refusal(int shard, EtcdError error, String store) {
         return switch (error) {
             case NO_LEADER -> new Result.Failed<>(Failure.noLeader(shard, "leadership is moving"));
             case REVOKING -> new Result.Failed<>(new Failure(Failure.Kind.REVOKING, error.text()));

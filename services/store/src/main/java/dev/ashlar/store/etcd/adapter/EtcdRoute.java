@@ -1,5 +1,7 @@
 package dev.ashlar.store.etcd.adapter;
 
+import dev.ashlar.etcd.call.Answers;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -74,9 +76,6 @@ public class EtcdRoute {
 
     static final String ERROR = "Ashlar-Etcd-Error";
 
-    /** Size of the responses in a batch from which on its further reads are turned away. */
-    private static final int BATCH_READ_BYTES_MAX = 1 << 20;
-
     private static final Map<String, Method> METHODS =
             Arrays.stream(Method.values()).collect(Collectors.toUnmodifiableMap(Method::name, method -> method));
 
@@ -123,7 +122,9 @@ public class EtcdRoute {
                         return;
                     }
                     if (answer.succeeded()) {
-                        response.end(Buffer.buffer(answer.result()));
+                        Buffer encoded = Buffer.buffer(answer.result().size());
+                        Answers.arraysOf(answer.result()).forEach(encoded::appendBytes);
+                        response.end(encoded);
                     } else {
                         EtcdError error = errorOf(answer.cause());
                         if (error == EtcdError.NO_LEADER) {
@@ -151,49 +152,44 @@ public class EtcdRoute {
     }
 
     /**
-     * Answers when all calls have an answer. They are short, and changes are in the same entries of the log. A read that
-     * is turned away gets {@code NO_LEADER}, on which every release sends it again.
+     * Responds when all calls have a response. They are short, and changes are in the same entries of the log.
      */
-    private Future<byte[]> calls(byte[] body, Asker sender) throws InvalidProtocolBufferException {
-        List<Future<byte[]>> answers = new ArrayList<>();
-        Future<Long> readBytes = Future.succeededFuture(0L);
+    private Future<ByteString> calls(byte[] body, Asker sender) throws InvalidProtocolBufferException {
+        List<Future<ByteString>> answers = new ArrayList<>();
+        BatchedReads reads = new BatchedReads();
         for (ForwardedCall call : ForwardedCalls.parseFrom(body).getCallsList()) {
-            if (call.getMethod().equals(Method.RANGE.name())) {
-                // One read after the other, so that each knows the size of those before it.
-                Future<Long> before = readBytes;
-                Future<byte[]> answer = before.compose(bytes -> bytes < BATCH_READ_BYTES_MAX
-                        ? answer(call, sender)
-                        : Future.failedFuture(EtcdError.NO_LEADER.exception()));
-                readBytes = answer.transform(read ->
-                        Future.succeededFuture(before.result() + (read.succeeded() ? read.result().length : 0)));
-                answers.add(answer);
-            } else {
-                answers.add(answer(call, sender));
-            }
+            Asker asker = new Asker(call.getLogin(), call.getMember(), sender.isGone(), true);
+            answers.add(
+                    call.getMethod().equals(Method.RANGE.name())
+                            ? reads.add(turn -> read(call, asker, turn))
+                            : answer(call.getMethod(), call.getKeyspace(), call.getRequest().toByteArray(), asker));
         }
         return Future.join(answers).transform(all -> {
             ForwardedAnswers.Builder message = ForwardedAnswers.newBuilder();
-            for (Future<byte[]> answer : answers) {
+            for (Future<ByteString> answer : answers) {
                 message.addAnswers(
                         answer.succeeded()
                                 ? ForwardedAnswer.newBuilder()
-                                        .setAnswer(UnsafeByteOperations.unsafeWrap(answer.result()))
+                                        .setAnswer(answer.result())
                                 : ForwardedAnswer.newBuilder()
                                         .setError(errorOf(answer.cause()).name()));
             }
-            return Future.succeededFuture(message.build().toByteArray());
+            return Future.succeededFuture(message.build().toByteString());
         });
     }
 
-    private Future<byte[]> answer(ForwardedCall call, Asker sender) {
-        return answer(
-                call.getMethod(),
-                call.getKeyspace(),
-                call.getRequest().toByteArray(),
-                new Asker(call.getLogin(), call.getMember(), sender.isGone(), true));
+    private Future<ByteString> read(ForwardedCall call, Asker asker, Future<Void> turn) {
+        try {
+            RangeRequest request = RangeRequest.parseFrom(call.getRequest());
+            return work.leading()
+                    .map(replica -> work.read(replica, call.getKeyspace(), request, asker, turn))
+                    .orElseGet(() -> Future.failedFuture(EtcdError.NO_LEADER.exception()));
+        } catch (InvalidProtocolBufferException broken) {
+            return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
+        }
     }
 
-    private Future<byte[]> answer(String name, int number, byte[] body, Asker asker) {
+    private Future<ByteString> answer(String name, int number, byte[] body, Asker asker) {
         if (name.equals(CHANGES)) {
             return feed.serve(number, body);
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.adapter;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -63,7 +64,7 @@ public class LeaderCalls {
     }
 
     /** The encoded answer to a call of etcd's API. A follower serves reads of keys itself when it can. */
-    Future<byte[]> ask(int keyspace, Method method, Message request, Asker asker) {
+    Future<ByteString> ask(int keyspace, Method method, Message request, Asker asker) {
         return send(new EtcdProtocol.Request(method.name(), keyspace, request, asker, () -> work.leading()
                 .or(() -> work.reading(request))
                 .map(replica -> work.answer(replica, keyspace, request, asker))));
@@ -77,12 +78,12 @@ public class LeaderCalls {
     }
 
     /** Has the log apply a command of an administrator of the cluster. */
-    public Future<byte[]> apply(KeyspaceCommand command) {
+    public Future<ByteString> apply(KeyspaceCommand command) {
         return sendOwn(EtcdRoute.APPLY, NONE, command, leading -> administration.apply(leading, command));
     }
 
     /** The encoded response to a step that reads the copy of an etcd. */
-    public Future<byte[]> copied(int keyspace, CopyStep read) {
+    public Future<ByteString> copied(int keyspace, CopyStep read) {
         return sendOwn(
                 EtcdRoute.COPIED,
                 keyspace,
@@ -119,7 +120,7 @@ public class LeaderCalls {
     }
 
     /** The encoded page of changes for the watches of this store; see {@link ChangeFeed}. */
-    Future<byte[]> changes(int keyspace, ChangesRequest request) {
+    Future<ByteString> changes(int keyspace, ChangesRequest request) {
         return send(new EtcdProtocol.Request(EtcdRoute.CHANGES, keyspace, request, thisStore(), Optional::empty));
     }
 
@@ -128,20 +129,20 @@ public class LeaderCalls {
     }
 
     /** Sends a request of this store itself. */
-    private Future<byte[]> sendOwn(
-            String name, int keyspace, Message request, Function<Replica, Future<byte[]>> onLeader) {
+    private Future<ByteString> sendOwn(
+            String name, int keyspace, Message request, Function<Replica, Future<ByteString>> onLeader) {
         return send(new EtcdProtocol.Request(
                 name, keyspace, request, thisStore(), () -> work.leading().map(onLeader)));
     }
 
-    private Future<byte[]> send(EtcdProtocol.Request request) {
+    private Future<ByteString> send(EtcdProtocol.Request request) {
         // A lock deletes the key of a waiter because its client has gone.
         BooleanSupplier isCancelled = request.message() instanceof DeleteRangeRequest
                 ? LeaderClient.NEVER_CANCELLED
                 : request.asker().isGone();
         return client.send(protocol, Replicas.KEYSPACES, request, isCancelled).compose(result -> switch (result) {
-            case Result.Served<Future<byte[]>> served -> served.value();
-            case Result.Failed<Future<byte[]>>(Failure failure) ->
+            case Result.Served<Future<ByteString>> served -> served.value();
+            case Result.Failed<Future<ByteString>>(Failure failure) ->
                 Future.failedFuture(failure.etcdError().exception());
         });
     }

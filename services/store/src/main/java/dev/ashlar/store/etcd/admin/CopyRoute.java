@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.admin;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
@@ -84,7 +85,7 @@ class CopyRoute {
                 BODY_BYTES_MAX,
                 body -> calls.guarded(request, () -> (checks
                                 ? setup.of(keyspace).map(KeyspaceSetup::encoded)
-                                : execute(keyspace, parse(request, body), actor))
+                                : execute(keyspace, parse(request, body), actor).map(ByteString::toByteArray))
                         .onSuccess(status -> request.response()
                                 .putHeader(HttpHeaders.CONTENT_TYPE, "application/octet-stream")
                                 .end(Buffer.buffer(status)))
@@ -105,12 +106,12 @@ class CopyRoute {
         }
     }
 
-    private Future<byte[]> execute(String keyspace, CopyStep step, Actor actor) {
+    private Future<ByteString> execute(String keyspace, CopyStep step, Actor actor) {
         if (replicas.format() < KeyTableStatus.FORMAT) {
             // The leader may run an older release, which would take the step for the first part of a backup.
             return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
         }
-        Future<byte[]> status = backends.number(keyspace)
+        Future<ByteString> status = backends.number(keyspace)
                 .compose(number -> step.getKind() == CopyStep.Kind.READ
                         ? leader.copied(number, step)
                         : leader.apply(KeyspaceCommand.newBuilder()
@@ -135,13 +136,13 @@ class CopyRoute {
     }
 
     /** Records an event if a step has led to its state, or may have. */
-    private Future<byte[]> audited(
-            Future<byte[]> status, CopyStatus.State goal, String kind, Actor actor, String what) {
+    private Future<ByteString> audited(
+            Future<ByteString> status, CopyStatus.State goal, String kind, Actor actor, String what) {
         return status.transform(done ->
                 done.failed() || stateIn(done.result()) == goal ? audit.event(kind, actor, what, status) : status);
     }
 
-    private static CopyStatus.State stateIn(byte[] status) {
+    private static CopyStatus.State stateIn(ByteString status) {
         try {
             return CopyStatus.parseFrom(status).getState();
         } catch (InvalidProtocolBufferException broken) {

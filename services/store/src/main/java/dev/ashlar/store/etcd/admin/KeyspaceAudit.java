@@ -113,7 +113,7 @@ public class KeyspaceAudit {
     }
 
     /** Records a call of etcd's API when it ends. */
-    public Future<byte[]> follow(String keyspace, Message request, Actor actor, Future<byte[]> response) {
+    public Future<ByteString> follow(String keyspace, Message request, Actor actor, Future<ByteString> response) {
         return response.onComplete(done -> {
             Optional<AuthChange> change = authChange(request);
             if (change.isPresent()) {
@@ -142,7 +142,7 @@ public class KeyspaceAudit {
 
     // ---- Range deletions
 
-    private void deletions(String keyspace, Message request, Actor actor, Optional<byte[]> response) {
+    private void deletions(String keyspace, Message request, Actor actor, Optional<ByteString> response) {
         RequestOp operation = request instanceof TxnRequest txn
                 ? RequestOp.newBuilder().setRequestTxn(txn).build()
                 : RequestOp.newBuilder()
@@ -154,7 +154,7 @@ public class KeyspaceAudit {
                         () -> ranges(operation, keys -> log.rangePerhapsDeleted(actor, keyspace, keys)));
     }
 
-    private static Optional<ResponseOp> parse(RequestOp operation, byte[] response) {
+    private static Optional<ResponseOp> parse(RequestOp operation, ByteString response) {
         try {
             return Optional.of(
                     operation.hasRequestTxn()
@@ -171,8 +171,8 @@ public class KeyspaceAudit {
     }
 
     /** A response may have megabytes of previous values, which must not be copied. */
-    private static CodedInputStream aliased(byte[] response) {
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(response).newCodedInput();
+    private static CodedInputStream aliased(ByteString response) {
+        CodedInputStream in = response.newCodedInput();
         in.enableAliasing(true);
         return in;
     }

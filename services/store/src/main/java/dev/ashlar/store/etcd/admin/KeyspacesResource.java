@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.admin;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -201,7 +202,7 @@ public class KeyspacesResource {
                 .setQuotaBytes(quotaBytes)
                 .setRequestsPerS(requestsPerS)
                 .build();
-        Future<byte[]> applied =
+        Future<ByteString> applied =
                 leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build());
         return response(audit.event("keyspace_set", audit.actor(request), KeyspaceAudit.words(creation), applied)
                 .map(new KeyspaceLimits(name, quotaBytes, requestsPerS)));
@@ -216,7 +217,7 @@ public class KeyspacesResource {
     public CompletionStage<Void> delete(
             @Parameter(ref = "keyspace") @PathParam("name") String name, @Context HttpServerRequest request) {
         QueryString.parse(request.query(), Set.of());
-        Future<byte[]> applied = leader.apply(KeyspaceCommand.newBuilder()
+        Future<ByteString> applied = leader.apply(KeyspaceCommand.newBuilder()
                 .setDeletion(KeyspaceDeletion.newBuilder().setName(name))
                 .build());
         return response(audit.event(

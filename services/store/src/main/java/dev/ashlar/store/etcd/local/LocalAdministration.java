@@ -1,6 +1,7 @@
 package dev.ashlar.store.etcd.local;
 
 import dev.ashlar.etcd.call.EtcdLoad;
+import com.google.protobuf.ByteString;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -41,7 +42,7 @@ public class LocalAdministration {
     }
 
     /** Applies a command of a store, or of an administrator of the cluster, so that no login is needed. */
-    public Future<byte[]> apply(Replica replica, KeyspaceCommand command) {
+    public Future<ByteString> apply(Replica replica, KeyspaceCommand command) {
         if (!command.hasCreation() && !command.hasDeletion() && !command.hasRestoration() && !command.hasJoining()) {
             return Future.failedFuture(EtcdError.NOT_A_REQUEST.exception());
         }
@@ -52,18 +53,18 @@ public class LocalAdministration {
         return freshness
                 .confirmed(replica)
                 .compose(leads -> writes.submit(replica, command.toBuilder()))
-                .map(applied -> applied.answer().toByteArray());
+                .map(applied -> applied.answer().toByteString());
     }
 
     /** An encoded {@code CopyStatus} with the next keys of a copy in progress, for an administrator of the cluster. */
-    public Future<byte[]> copied(Replica replica, int number, CopyStep read, Asker asker) {
+    public Future<ByteString> copied(Replica replica, int number, CopyStep read, Asker asker) {
         return freshness
                 .confirmed(replica)
                 .compose(leads -> reads.scan(replica, number, asker, keyspace -> keyspace.copied(read.getAfter())));
     }
 
     /** An encoded {@link KeyspaceReport} of all keyspaces. */
-    public Future<byte[]> report(Replica replica) {
+    public Future<ByteString> report(Replica replica) {
         return freshness.confirmed(replica).map(leads -> {
             VisibleKeyspaces keyspaces = replica.kv().keyspaces();
             KeyspaceReport.Builder report =
@@ -85,7 +86,7 @@ public class LocalAdministration {
                                 .setRevision(seen.revision())
                                 .setBytes(seen.bytes())));
             }
-            return report.build().toByteArray();
+            return report.build().toByteString();
         });
     }
 
@@ -100,7 +101,7 @@ public class LocalAdministration {
      * An encoded {@link StatusResponse} with the revision and the last entry of the log that this store has applied: all
      * changes that were acknowledged before are in them. It tells no keys, so nobody needs a login.
      */
-    public Future<byte[]> position(Replica replica, int number) {
+    public Future<ByteString> position(Replica replica, int number) {
         return freshness.confirmed(replica, number).map(leads -> StatusResponse.newBuilder()
                 .setRaftAppliedIndex(replica.kv().keyspaces().index())
                 .setHeader(store.header(replica.kv()
@@ -109,6 +110,6 @@ public class LocalAdministration {
                         .orElseThrow(EtcdError.NO_KEYSPACE::exception)
                         .revision()))
                 .build()
-                .toByteArray());
+                .toByteString());
     }
 }

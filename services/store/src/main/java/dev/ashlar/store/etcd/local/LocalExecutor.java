@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -73,7 +74,7 @@ public class LocalExecutor {
      *
      * @param number keyspace that the request is for
      */
-    public Future<byte[]> answer(Replica replica, int number, Message request, Asker asker) {
+    public Future<ByteString> answer(Replica replica, int number, Message request, Asker asker) {
         reads.markActive(number);
         Optional<KeyspaceCommand.Builder> command = RequestMapper.command(request);
         return (command.isPresent() ? freshness.forWrite(replica, number) : freshness.forRead(replica, number, request))
@@ -83,8 +84,18 @@ public class LocalExecutor {
                         : reads.read(replica, number, request, asker));
     }
 
+    /** Like {@link #answer}, for a read that also waits for its turn. Its read barrier begins at once. */
+    public Future<ByteString> read(Replica replica, int number, RangeRequest request, Asker asker, Future<Void> turn) {
+        reads.markActive(number);
+        return freshness
+                .forRead(replica, number, request)
+                .compose(fresh -> turn)
+                .compose(now -> permitted(replica, number, request, asker.login()))
+                .compose(permitted -> reads.read(replica, number, request, asker));
+    }
+
     /** The encoded answer to a range request with its first keys. */
-    public Future<byte[]> part(Replica replica, int number, RangeRequest request, Asker asker) {
+    public Future<ByteString> part(Replica replica, int number, RangeRequest request, Asker asker) {
         reads.markActive(number);
         return freshness
                 .forRead(replica, number, request)

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -54,7 +55,7 @@ class LocalReads {
     }
 
     /** The encoded response of a read that may take long. */
-    Future<byte[]> scan(Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
+    Future<ByteString> scan(Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
         return read(longReads, replica, number, asker, read);
     }
 
@@ -74,7 +75,7 @@ class LocalReads {
     }
 
     /** The encoded response to a request that changes nothing. */
-    Future<byte[]> read(Replica replica, int number, Message request, Asker asker) {
+    Future<ByteString> read(Replica replica, int number, Message request, Asker asker) {
         if (request instanceof RangeRequest range && range.getRangeEnd().isEmpty() && range.getRevision() <= 0) {
             return ResponseMemory.ofRead(budget.account(number), !asker.isBatched(), memory -> {
                 Applied found = readKey(replica, number, range);
@@ -92,7 +93,7 @@ class LocalReads {
                 threads, replica, number, asker, keyspace -> RequestMapper.read(keyspace, request, replica.nowMs()));
     }
 
-    private Future<byte[]> read(
+    private Future<ByteString> read(
             FairExecutor threads, Replica replica, int number, Asker asker, KeyspaceReader.Read<Applied> read) {
         return ResponseMemory.ofRead(
                 budget.account(number),
@@ -105,8 +106,8 @@ class LocalReads {
                             replica,
                             number,
                             keyspace -> read.from(keyspace.until(asker.isGone()).within(memory)));
-                    byte[] response = store.encode(found, asker);
-                    memory.resize(Math.min(memory.amount(), 2L * response.length));
+                    ByteString response = store.encode(found, asker);
+                    memory.resize(Math.min(memory.amount(), 2L * response.size()));
                     return response;
                 }));
     }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -42,7 +43,7 @@ public class LocalWrites {
     }
 
     /** Admits a client's command, and submits it once the budget has room for its response. */
-    Future<byte[]> change(Replica replica, KeyspaceCommand.Builder command, Asker asker) {
+    Future<ByteString> change(Replica replica, KeyspaceCommand.Builder command, Asker asker) {
         int number = command.getKeyspace();
         if (command.hasLeaseGrant()) {
             leases.admit(number, () -> reads.measure(replica, number, all -> all.leaseCount(Limits.LEASES_MAX)));

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import com.google.protobuf.ByteString;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,7 +26,7 @@ final class ResponseMemory {
     private ResponseMemory() {}
 
     /** Runs a command whose response has about {@code bytes}. Without room it fails, and the command has not run. */
-    static Future<byte[]> ofCommand(Account account, long bytes, boolean mayWait, Supplier<Future<byte[]>> command) {
+    static Future<ByteString> ofCommand(Account account, long bytes, boolean mayWait, Supplier<Future<ByteString>> command) {
         if (bytes <= Budget.UNRESERVED_BYTES) {
             return command.get();
         }
@@ -44,8 +45,8 @@ final class ResponseMemory {
      * @param mayWait false for a read in another store's batch. Without room it gets {@link EtcdError#NO_LEADER}, on which that
      *     store sends it again, alone
      */
-    static Future<byte[]> ofRead(Account account, boolean mayWait, Function<Reservation, Future<byte[]>> read) {
-        Future<byte[]> first = holding(Future.succeededFuture(account.empty(Resource.RESPONSE_BYTES)), read);
+    static Future<ByteString> ofRead(Account account, boolean mayWait, Function<Reservation, Future<ByteString>> read) {
+        Future<ByteString> first = holding(Future.succeededFuture(account.empty(Resource.RESPONSE_BYTES)), read);
         if (mayWait) {
             return retrying(account, first, read);
         }
@@ -61,8 +62,8 @@ final class ResponseMemory {
         }
     }
 
-    private static Future<byte[]> retrying(
-            Account account, Future<byte[]> attempt, Function<Reservation, Future<byte[]>> read) {
+    private static Future<ByteString> retrying(
+            Account account, Future<ByteString> attempt, Function<Reservation, Future<ByteString>> read) {
         return attempt.recover(failure -> failure instanceof NoRoomException noRoom
                 ? retrying(account, holding(await(account, noRoom.retryBytes()), read), read)
                 : Future.failedFuture(failure));
@@ -72,8 +73,8 @@ final class ResponseMemory {
         return MemoryWait.reserve(account, Resource.RESPONSE_BYTES, bytes);
     }
 
-    private static Future<byte[]> holding(Future<Reservation> reserved, Function<Reservation, Future<byte[]>> work) {
-        Promise<byte[]> response = Promise.promise();
+    private static Future<ByteString> holding(Future<Reservation> reserved, Function<Reservation, Future<ByteString>> work) {
+        Promise<ByteString> response = Promise.promise();
         reserved.onFailure(late -> response.fail(EtcdError.TOO_MANY_REQUESTS.exception()))
                 .onSuccess(memory -> reserved.compose(work).onComplete(result -> {
                     try {

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import com.google.protobuf.ByteString;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
@@ -142,7 +143,7 @@ public class ThisStore {
     }
 
     /** Encodes a response with the header of the store that the client has called. */
-    byte[] encode(Applied answer, Asker asker) {
+    ByteString encode(Applied answer, Asker asker) {
         ResponseHeader header = header(answer.revision()).toBuilder()
                 .setMemberId(asker.member())
                 .build();

@@ -86,20 +86,20 @@ class EtcdProtocolTest {
         Forwarded.Answered response =
                 new Forwarded.Answered(200, MultiMap.caseInsensitiveMultiMap(), Buffer.buffer(body.toByteArray()));
 
-        List<Result<Future<byte[]>>> results = protocol.decode(0, List.of(PUT, PUT, PUT, PUT), response, "store-1")
+        List<Result<Future<ByteString>>> results = protocol.decode(0, List.of(PUT, PUT, PUT, PUT), response, "store-1")
                 .orElseThrow();
 
-        assertThat(served(results.get(0)).result()).containsExactly('a');
+        assertThat(served(results.get(0)).result().toByteArray()).containsExactly('a');
         assertThat(errorOf(results.get(1))).isEqualTo(EtcdError.LEASE_NOT_FOUND);
         assertThat(errorOf(results.get(2))).as("the outcome is unknown").isEqualTo(EtcdError.TIMEOUT);
         assertThat(((Result.Failed<?>) results.get(3)).failure().kind()).isEqualTo(Failure.Kind.NO_LEADER);
     }
 
-    private static Future<byte[]> served(Result<Future<byte[]>> result) {
-        return ((Result.Served<Future<byte[]>>) result).value();
+    private static Future<ByteString> served(Result<Future<ByteString>> result) {
+        return ((Result.Served<Future<ByteString>>) result).value();
     }
 
-    private static EtcdError errorOf(Result<Future<byte[]>> result) {
+    private static EtcdError errorOf(Result<Future<ByteString>> result) {
         return ((EtcdException) served(result).cause()).error();
     }
 

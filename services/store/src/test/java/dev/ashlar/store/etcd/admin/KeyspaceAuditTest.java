@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class KeyspaceAuditTest {
     private static final Actor ALICE = new Actor("alice", "", "10.0.0.7");
     private static final String DELETED = "audit=range_deleted token=alice client=10.0.0.7 keyspace=team-a ";
-    private static final Future<byte[]> DONE = Future.succeededFuture(new byte[0]);
+    private static final Future<ByteString> DONE = Future.succeededFuture(ByteString.EMPTY);
 
     private final List<StoreEvent> events = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
@@ -132,7 +132,7 @@ class KeyspaceAuditTest {
                 .endsWith("auth_changed", "events_skipped", "keyspace_deleted", "auth_changed");
     }
 
-    private void call(Message request, Future<byte[]> response) {
+    private void call(Message request, Future<ByteString> response) {
         if (KeyspaceAudit.concerns(request)) {
             audit.follow("team-a", request, ALICE, response);
         }
@@ -161,11 +161,11 @@ class KeyspaceAuditTest {
                 .build();
     }
 
-    private static Future<byte[]> response(Message message) {
-        return Future.succeededFuture(message.toByteArray());
+    private static Future<ByteString> response(Message message) {
+        return Future.succeededFuture(message.toByteString());
     }
 
-    private static Future<byte[]> failure(EtcdError error) {
+    private static Future<ByteString> failure(EtcdError error) {
         return Future.failedFuture(error.exception());
     }
 }

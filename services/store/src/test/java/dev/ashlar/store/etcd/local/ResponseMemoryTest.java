@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,7 @@ class ResponseMemoryTest {
     }
 
     /** Returns the bytes that are reserved while the listener of the response runs. */
-    private CompletableFuture<Long> onLoop(Supplier<Future<byte[]>> call) {
+    private CompletableFuture<Long> onLoop(Supplier<Future<ByteString>> call) {
         CompletableFuture<Long> reserved = new CompletableFuture<>();
         vertx.runOnContext(now -> call.get()
                 .onSuccess(response -> reserved.complete(budget.reserved(RESPONSE_BYTES)))
@@ -62,9 +63,9 @@ class ResponseMemoryTest {
     void callsInABatchNeverWaitForRoom() {
         Reservation others = account.tryReserve(RESPONSE_BYTES, 50 * MIB).orElseThrow();
 
-        Future<byte[]> command =
+        Future<ByteString> command =
                 ResponseMemory.ofCommand(account, MIB, false, () -> Future.succeededFuture(new byte[0]));
-        Future<byte[]> read = ResponseMemory.ofRead(account, false, memory -> {
+        Future<ByteString> read = ResponseMemory.ofRead(account, false, memory -> {
             ResponseMemory.fit(memory, MIB);
             return Future.succeededFuture(new byte[0]);
         });
