@@ -44,7 +44,7 @@ class StatusTest {
                         0      store-0  3     9         L        !
                         1      ?        0     0         ·        !
 
-                        STORE    STATE  ZONE  VERSION  LEADERS  REPLICAS  DISK     SEEN       API             ALARMS     CAPACITY        PHASE
+                        STORE    STATE  ZONE  VERSION  LEADERS  REPLICAS  DATA     SEEN       API             ALARMS     CAPACITY        PHASE
                         store-0  up     z1    0.1.0    1        1         1.5 KiB  0.3 s ago  127.0.0.1:8080  -          25% of 6.0 KiB  serving
                         store-1  down   -     0.1.0    0        2         0 B      15 s ago   127.0.0.1:8081  disk_full  -               down
 
@@ -54,6 +54,17 @@ class StatusTest {
                         problems:
                           - store-1 is down
                         """);
+    }
+
+    @Test
+    void aSummaryMovesNoLineAndPassesForNoRow() {
+        String plain = Ran.ashlar("status", "-e", store.url()).out();
+        String view = CLUSTER.replace("\"stores\":", "\"summary\":{\"text\":\"store-1 is restarting.\"},\"stores\":");
+
+        try (FakeStore restarting = new FakeStore().answers(200, view)) {
+            assertThat(Ran.ashlar("status", "-e", restarting.url()).out())
+                    .isEqualTo(plain.replace("problems:", "summary: store-1 is restarting.\n\nproblems:"));
+        }
     }
 
     @Test

@@ -71,7 +71,7 @@ class StatusWatchTest {
             assertThat(frame.out())
                     .contains("health progressing", "\nRolling out 2.0.\n", "· store-0 waits")
                     .doesNotContain("degraded");
-            assertThat(check.out()).contains("health degraded (progressing)", "\nRolling out 2.0.\n");
+            assertThat(check.out()).contains("health degraded   map epoch", "\nprogressing: Rolling out 2.0.\n");
             assertThat(check.exit()).isEqualTo(1);
         }
     }

@@ -17,7 +17,7 @@ import dev.ashlar.common.cluster.StoreState;
 
 /**
  * The answer of {@code GET /v1/cluster} as three tables: shards × stores, stores, coordinators, and the problems below,
- * with a line about the keyspaces between.
+ * with a line about the keyspaces and the summary between.
  */
 public final class ClusterTables {
     private ClusterTables() {}
@@ -27,10 +27,9 @@ public final class ClusterTables {
         ClusterView view = Health.complete(answered);
         Colors colors = Colors.of(terminal);
         PrintStream out = terminal.out();
+        // Scripts read lines and words by position, so the summary comes after the tables.
         out.println("cluster " + text(view.clusterId()) + "   health " + colors.state(text(view.health()))
-                + (view.summary().progressing() ? " (" + colors.state("progressing") + ")" : "") + "   map epoch "
-                + view.mapEpoch() + "   " + source(view));
-        summary(view).ifPresent(out::println);
+                + "   map epoch " + view.mapEpoch() + "   " + source(view));
         List<StoreInfo> stores = list(view.stores());
         if (!list(view.shards()).isEmpty()) {
             out.println();
@@ -52,6 +51,11 @@ public final class ClusterTables {
             out.println();
             out.println(keyspaces);
         }
+        summary(view).ifPresent(text -> {
+            out.println();
+            // Without the label, a summary that begins with a store's name would pass for a row of that store.
+            out.println((view.summary().progressing() ? colors.state("progressing") : "summary") + ": " + text);
+        });
         if (!list(view.problems()).isEmpty()) {
             out.println();
             out.println("problems:");
@@ -156,7 +160,7 @@ public final class ClusterTables {
                 "VERSION",
                 "LEADERS",
                 "REPLICAS",
-                "DISK",
+                "DATA",
                 "SEEN",
                 "API",
                 "ALARMS",
