@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
@@ -121,6 +122,11 @@ class ImportFilesTest {
             a.env        | B=~/secret            | a shell interprets
             a.env        | B="C:\\new\\secret"   | backslash in double quotes
             a.env        | B='secret\\'s'        | end the value there
+            a.env        | B='\\\\host\\secret'   | Python reads one backslash
+            a.env        | B='${secret}'         | Python expands it
+            a.env        | B:http://x?y=secret   | Compose begins the value
+            a.env        | export B=x C=secret   | a second variable
+            a.env        | B=secret\u00a0        | no-break space
             a.env        | ;B=secret             | begins like a comment
             a.env        | A=secret              | last value counts (line 2 after line 1)
             a.properties | A:sec\\¶ ret          | last value counts (line 2 after line 1)
@@ -168,6 +174,27 @@ class ImportFilesTest {
         files("a.jsonl", "{\"key\":\"%s\",\"text\":\"1\"}\n".repeat(3).formatted("b", "a", "b"));
 
         assertThat(ashlar(directory.resolve("a.jsonl"), "--check").err()).contains("1 key repeated", "(line 3)");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8080", "true", "{}", "[]"})
+    void aValueOfAnExportThatIsNoStringIsRefused(String value) throws IOException {
+        files("consul.json", "[{\"key\":\"a\",\"flags\":0,\"value\":" + value + "}]");
+        files("etcd.json", "{\"kvs\":[{\"key\":\"YQ==\",\"value\":" + value + "}]}");
+
+        for (String name : List.of("consul.json", "etcd.json")) {
+            Ran ran = ashlar(directory.resolve(name), "--check", "--allow-empty");
+
+            assertThat(ran.exit()).isEqualTo(3);
+            assertThat(ran.err()).contains("item 1, key a: `value` must be a JSON string");
+        }
+    }
+
+    @Test
+    void aPartitionOfConsulIsReported() throws IOException {
+        files("a.json", "[{\"key\":\"a\",\"flags\":0,\"value\":\"MQ==\",\"partition\":\"eu\"}]");
+
+        assertThat(ashlar(directory.resolve("a.json"), "--check").err()).contains("a partition of Consul", "(item 1)");
     }
 
     @Test

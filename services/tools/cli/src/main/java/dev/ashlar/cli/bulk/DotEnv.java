@@ -7,9 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads a {@code .env} file with the syntax of Docker Compose, except that variables are not expanded. Syntax that Node's
- * dotenv, a shell or systemd reads differently gets a warning. Messages never quote a value,
- * since these files hold secrets.
+ * Reads a {@code .env} file with the syntax of Docker Compose, except that variables are not expanded. Syntax that the dotenv
+ * of Node or Python, a shell or systemd reads differently gets a warning. Messages never quote a value, since these files hold secrets.
  */
 final class DotEnv {
     private static final Pattern ASSIGNMENT = Pattern.compile("\\h*+(?:export\\h++)?([^\\s\\h=#'\"]++)\\h*+=");
@@ -20,8 +19,11 @@ final class DotEnv {
             "\\$[\\w{($@*#?!-]", "with ${...} or $NAME in the value, which is stored as written and not expanded");
     private static final Ambiguity BACKTICK = new Ambiguity(
             "`", "with backticks, which are stored as written; Node takes them for quotes, and a shell for a command");
-    private static final List<Ambiguity> IN_NAME = List.of(new Ambiguity(
-            "^(;|//)|[+:?]$", "whose name begins like a comment or ends like an operator, and is stored as written"));
+    private static final List<Ambiguity> IN_NAME = List.of(
+            new Ambiguity(
+                    "^(;|//)|[+:?]$",
+                    "whose name begins like a comment or ends like an operator, and is stored as written"),
+            new Ambiguity(":.", "with a colon in the name, which is stored; Compose begins the value there"));
     private static final List<Ambiguity> UNQUOTED = List.of(
             VARIABLE,
             BACKTICK,
@@ -29,6 +31,12 @@ final class DotEnv {
                     "\\\\$",
                     "with a backslash at the end, which is stored; shells and systemd continue on the next line instead"),
             new Ambiguity("\\\\.", "with an unquoted backslash, which is stored; shells and systemd remove it"),
+            new Ambiguity(
+                    "[ \\t][A-Za-z_]\\w*+=",
+                    "with NAME= in an unquoted value, which is stored; a shell sets a second variable"),
+            new Ambiguity(
+                    "^\\h|\\h$",
+                    "with a no-break space around the value, which is stored; Compose, Node and Python remove it"),
             new Ambiguity("#", "with an unquoted #, which is stored; Node begins a comment there"),
             new Ambiguity(
                     "['\";&|<>]|(^|:)~",
@@ -39,8 +47,12 @@ final class DotEnv {
             new Ambiguity(
                     "\\\\",
                     "with a backslash in double quotes, where \\n \\r \\t \\\" \\\\ \\$ are escapes; Node and shells know others"));
-    private static final List<Ambiguity> SINGLE_QUOTED = List.of(new Ambiguity(
-            "\\\\'", "with \\' in single quotes, which is stored as a quote; shells and systemd end the value there"));
+    private static final List<Ambiguity> SINGLE_QUOTED = List.of(
+            new Ambiguity(
+                    "\\\\'",
+                    "with \\' in single quotes, which is stored as a quote; shells and systemd end the value there"),
+            new Ambiguity("\\\\\\\\", "with \\\\ in single quotes, which is stored; Python reads one backslash"),
+            new Ambiguity("\\$\\{", "with ${...} in single quotes, which is stored as written; Python expands it"));
 
     private final String[] lines;
     private final Assignments assignments;

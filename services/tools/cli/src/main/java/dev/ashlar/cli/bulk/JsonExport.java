@@ -76,9 +76,13 @@ final class JsonExport {
             if (!item.path("Session").asText().isEmpty()) {
                 items.noteKey(documents.place(), "locked by a session of Consul, which is not kept: the key stays");
             }
-            consul(item.path("Key"), item.path("Value"), item.path("Flags"), item.path("Namespace"));
+            consul(item.path("Key"), item.path("Value"), item.path("Flags"));
+            noteScope("a namespace", item.path("Namespace"));
+            noteScope("a partition", item.path("Partition"));
         } else if (item.has("flags") && !item.has("op")) {
-            consul(item.path("key"), item.path("value"), item.path("flags"), item.path("namespace"));
+            consul(item.path("key"), item.path("value"), item.path("flags"));
+            noteScope("a namespace", item.path("namespace"));
+            noteScope("a partition", item.path("partition"));
         } else {
             own(item);
         }
@@ -104,18 +108,20 @@ final class JsonExport {
         }
     }
 
-    private void consul(JsonValue key, JsonValue value, JsonValue flags, JsonValue namespace)
-            throws InterruptedException {
+    private void consul(JsonValue key, JsonValue value, JsonValue flags) throws InterruptedException {
         hasValues |= value.isText();
         if (!flags.asText("0").equals("0")) {
             items.noteKey(documents.place(), "with flags of Consul, which are not kept");
         }
-        if (!namespace.asText().isEmpty() && !namespace.asText().equals("default")) {
+        put(key.asText(), value);
+    }
+
+    private void noteScope(String kind, JsonValue name) {
+        if (!name.asText().isEmpty() && !name.asText().equals("default")) {
             items.noteKey(
                     documents.place(),
-                    "in a namespace of Consul, which is not kept: import each namespace with its own --prefix");
+                    "in " + kind + " of Consul, which is not kept: import each with its own --prefix");
         }
-        put(key.asText(), value);
     }
 
     private void put(String key, JsonValue base64) throws InterruptedException {
@@ -184,6 +190,11 @@ final class JsonExport {
 
     /** The decoded bytes; null after the item was rejected. */
     private byte[] base64(String key, String field, JsonValue text) {
+        if (!text.isText() && !text.isNull() && !text.equals(JsonValue.NOTHING)) {
+            // An object would be stored as an empty value, and 8080 or true would pass for base64.
+            reject(key, "`" + field + "` must be a JSON string in base64. " + PLAIN_TEXT);
+            return null;
+        }
         try {
             return Base64.getDecoder().decode(text.isNull() ? "" : text.asText());
         } catch (IllegalArgumentException notBase64) {
