@@ -35,6 +35,7 @@ public final class Contents {
         private final String name;
         private final Optional<BackupItem> limits;
         private long keyRows;
+        private long revision;
         private boolean isHttpOnly = true;
 
         private Keyspace(String name, Optional<BackupItem> limits) {
@@ -58,6 +59,7 @@ public final class Contents {
 
         private void count(EtcdRow row) throws IOException {
             keyRows += row.isKey() ? 1 : 0;
+            revision = row.isRevision() ? row.revision() : revision;
             // Release 0.2.0 writes no mark: it saves the revision of such a keyspace and no other row.
             isHttpOnly = row.isHttpOnlyEnd() || (isHttpOnly && row.isRevision());
         }
@@ -168,7 +170,12 @@ public final class Contents {
 
     /** Whether the shared keys have no rows in {@code default}, as in backups of release 0.2.0. */
     public boolean lacksRowsOfSharedKeys() {
-        return sharesKeys() && keyspaces.get(DEFAULT).keyRows == 0;
+        return sharesKeys() && keysWithoutTtl > 0 && keyspaces.get(DEFAULT).keyRows == 0;
+    }
+
+    /** Revision at which the keyspace {@code default} was saved. Only for a backup that {@link #sharesKeys}. */
+    public long revisionOfDefault() {
+        return keyspaces.get(DEFAULT).revision;
     }
 
     /** Whether this is what {@code etcdctl snapshot save} has written of a keyspace other than {@code default}. */

@@ -20,6 +20,7 @@ public final class EtcdRow {
     private static final int ROW_REVISION = 4;
     private static final int ROW_HTTP_ONLY = 15;
     private static final int SAVED_KEY_KV = 1;
+    private static final int SAVED_KEY_CHANGE = 2;
     private static final int SAVED_KEY_CONTENT_TYPE = 9;
     private static final int KV_KEY = 1;
     private static final int KV_CREATE_REVISION = 2;
@@ -41,20 +42,28 @@ public final class EtcdRow {
         return ProtoWriter.joined(ProtoWriter.number(ROW_REVISION, revision), ProtoWriter.flag(ROW_HTTP_ONLY, true));
     }
 
-    /** The row for a key of {@code /v1/kv} whose revisions in etcd's API were not saved. */
-    public static byte[] atFirstRevision(BackupItem item) {
+    /**
+     * The row for a key of {@code /v1/kv} whose revisions in etcd's API were not saved.
+     *
+     * @param change a number that no other key of this revision has
+     */
+    public static byte[] createdAt(BackupItem item, long revision, int change) {
         byte[] keyValue = ProtoWriter.field(
                 SAVED_KEY_KV,
                 ProtoWriter.text(KV_KEY, item.key()),
-                ProtoWriter.number(KV_CREATE_REVISION, 1),
-                ProtoWriter.number(KV_MOD_REVISION, 1),
+                ProtoWriter.number(KV_CREATE_REVISION, revision),
+                ProtoWriter.number(KV_MOD_REVISION, revision),
                 ProtoWriter.number(KV_VERSION, 1),
                 ProtoWriter.field(KV_VALUE, item.value()));
-        return ProtoWriter.field(ROW_KEY, keyValue);
+        return ProtoWriter.field(ROW_KEY, keyValue, ProtoWriter.number(SAVED_KEY_CHANGE, change));
     }
 
     boolean isRevision() {
         return row.length > 0 && row[0] >> 3 == ROW_REVISION;
+    }
+
+    long revision() throws IOException {
+        return new ProtoReader(row).number(ROW_REVISION);
     }
 
     boolean isHttpOnlyEnd() throws IOException {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import dev.ashlar.backup.file.Contents;
@@ -65,6 +66,8 @@ public final class Restore {
 
     /** Whether keys that only {@code /v1/kv} has written go from one shard into several. */
     private boolean separatesHttpOnlyKeys;
+    /** Whether the restore makes the rows of {@code default} that the backup lacks. */
+    private boolean addsRowsOfSharedKeys;
 
     /** @param notes receives what the user should know about a restore that succeeds */
     public Restore(ApiClient stores, Path file, Contents backup, Options options, Consumer<String> notes) {
@@ -137,11 +140,12 @@ public final class Restore {
             notes.accept("with several shards the keyspace default begins empty, since no client of etcd's API had"
                     + " written to it. All keys are in /v1/kv");
         }
-        if (backup.lacksRowsOfSharedKeys()
+        addsRowsOfSharedKeys = backup.lacksRowsOfSharedKeys()
                 && keyspaces.containsKey(Contents.DEFAULT)
-                && !(separates && options.separatesApis())) {
-            notes.accept("the backup lacks etcd's revisions of the keys of /v1/kv, so they get mod_revision 1. Restart"
-                    + " clients of etcd's API that have cached them");
+                && !(separates && options.separatesApis());
+        if (addsRowsOfSharedKeys) {
+            notes.accept("the backup lacks etcd's revisions of the keys of /v1/kv, so they get version 1, and the"
+                    + " backup's revision " + backup.revisionOfDefault() + " as create_revision and mod_revision");
         }
         return Optional.empty();
     }
@@ -217,12 +221,19 @@ public final class Restore {
         if (keyspaces.isEmpty()) {
             return;
         }
+        AtomicInteger position = new AtomicInteger();
         Contents.read(file, (item, keyspace) -> {
             String target = item.isOfKeyspace() ? keyspace : Contents.DEFAULT;
+            int change = position.getAndIncrement();
             if (item.beginsKeyspace()) {
                 flushKeyspaces();
             } else if (keyspaces.containsKey(target) && belongsIn(target, item)) {
-                keyspaces.get(target).add(item.isOfKeyspace() ? item.value() : EtcdRow.atFirstRevision(item));
+                // The key had this value at the saved revision, so its mod_revision neither falls nor means another
+                // value.
+                byte[] row = item.isOfKeyspace()
+                        ? item.value()
+                        : EtcdRow.createdAt(item, backup.revisionOfDefault(), change);
+                keyspaces.get(target).add(row);
                 progress.add(0, item.payloadBytes());
             }
         });
@@ -235,14 +246,12 @@ public final class Restore {
 
     /** Whether a row, or a key of {@code /v1/kv}, is written to a keyspace. */
     private boolean belongsIn(String keyspace, BackupItem item) {
-        if (!separatesHttpOnlyKeys || !keyspace.equals(Contents.DEFAULT)) {
-            return item.isOfKeyspace();
+        if (!item.isOfKeyspace()) {
+            // The row of a key with a ttl could arrive after its expiry, and bring the key back without the ttl.
+            return addsRowsOfSharedKeys && item.ttlMs() == 0 && !skipped.contains(item.key());
         }
-        if (options.separatesApis()) {
-            return item.isOfKeyspace() && !new EtcdRow(item.value()).isKey();
-        }
-        return item.isOfKeyspace()
-                || (backup.lacksRowsOfSharedKeys() && item.ttlMs() == 0 && !skipped.contains(item.key()));
+        boolean beginsEmpty = separatesHttpOnlyKeys && options.separatesApis() && keyspace.equals(Contents.DEFAULT);
+        return !beginsEmpty || !new EtcdRow(item.value()).isKey();
     }
 
     private void flushKeyspaces() throws InterruptedException {

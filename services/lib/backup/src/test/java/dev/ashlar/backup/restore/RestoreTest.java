@@ -141,7 +141,8 @@ class RestoreTest {
     void revisionsThatTheBackupLacksAreReported() throws Exception {
         restore(httpOnly(false), PLAIN);
 
-        assertThat(notes).singleElement().asString().contains("mod_revision 1");
+        assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
+        assertThat(notes).singleElement().asString().contains("revision 3 as create_revision and mod_revision");
     }
 
     /** @param hasRows false for the form of release 0.2.0 */
