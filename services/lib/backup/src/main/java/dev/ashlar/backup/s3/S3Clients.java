@@ -5,7 +5,6 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.TrustManager;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -15,23 +14,15 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
-import software.amazon.awssdk.http.ExecutableHttpRequest;
-import software.amazon.awssdk.http.HttpExecuteRequest;
-import software.amazon.awssdk.http.SdkHttpClient;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-import dev.ashlar.client.error.AshlarException;
-import dev.ashlar.client.http.Tls;
-
 /** Builds a client of the AWS SDK from environment variables and the AWS profile. */
 final class S3Clients {
     private static final int ATTEMPTS = 6;
     private static final int TEMPORARY_REDIRECT = 307;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private S3Clients() {}
 
@@ -45,7 +36,7 @@ final class S3Clients {
                         .orElse("us-east-1")))
                 .credentialsProvider(credentials(settings))
                 .forcePathStyle(settings.usesPathStyle(server.isPresent()))
-                .httpClient(http(server.map(URI::getScheme).orElse("https"), settings, stall))
+                .httpClient(AwsHttp.of(settings, stall, "ASHLAR_S3_CA_FILE", "AWS_CA_BUNDLE"))
                 // Parts carry Content-MD5, which satisfies Object Lock. Many S3-compatible servers reject the SDK's
                 // default, a checksum in the trailer of a chunked body. A backup verifies itself when it is read.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -75,6 +66,7 @@ final class S3Clients {
             throw new IOException("set both AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or neither");
         }
         if (id.isEmpty()) {
+            CredentialsHttp.install();
             return DefaultCredentialsProvider.builder()
                     .profileName(settings.profile())
                     .build();
@@ -83,55 +75,5 @@ final class S3Clients {
                 token.isPresent()
                         ? AwsSessionCredentials.create(id.get(), secret.get(), token.get())
                         : AwsBasicCredentials.create(id.get(), secret.get()));
-    }
-
-    private static SdkHttpClient http(String scheme, AwsSettings settings, Duration stall) throws IOException {
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(stall);
-        Optional<String> caFile = settings.setting("ca_bundle", "ASHLAR_S3_CA_FILE", "AWS_CA_BUNDLE");
-        if (caFile.isPresent()) {
-            try {
-                TrustManager[] trust = Tls.trustManagers(caFile.get());
-                http.tlsTrustManagersProvider(() -> trust);
-            } catch (AshlarException unusable) {
-                throw new IOException(
-                        "ASHLAR_S3_CA_FILE, AWS_CA_BUNDLE or the profile's ca_bundle: " + unusable.detail(), unusable);
-            }
-        }
-        return new ProxyRouter(
-                new NoProxy(settings.variable("no_proxy", "NO_PROXY").orElse("")),
-                http.proxyConfiguration(proxy -> proxy.scheme(scheme).useEnvironmentVariablesValues(false))
-                        .build(),
-                // The scheme chooses between HTTPS_PROXY and HTTP_PROXY.
-                http.proxyConfiguration(proxy -> proxy.scheme(scheme)).build());
-    }
-
-    /** Applies {@code NO_PROXY} to each request. The SDK itself matches only whole host names and patterns with {@code *}. */
-    private record ProxyRouter(NoProxy noProxy, SdkHttpClient direct, SdkHttpClient proxied) implements SdkHttpClient {
-        @Override
-        public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-            return (noProxy.includes(request.httpRequest().host()) ? direct : proxied)
-                    .prepareRequest(withPath(request));
-        }
-
-        /** A list of a virtual-hosted bucket has no path, and a proxy would get {@code http://HOST?QUERY}. The signature covers "/". */
-        private static HttpExecuteRequest withPath(HttpExecuteRequest request) {
-            return request.httpRequest().encodedPath().isEmpty()
-                    ? HttpExecuteRequest.builder()
-                            .request(request.httpRequest().toBuilder()
-                                    .encodedPath("/")
-                                    .build())
-                            .contentStreamProvider(
-                                    request.contentStreamProvider().orElse(null))
-                            .build()
-                    : request;
-        }
-
-        @Override
-        public void close() {
-            direct.close();
-            proxied.close();
-        }
     }
 }
