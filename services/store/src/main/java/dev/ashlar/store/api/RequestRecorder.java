@@ -17,10 +17,10 @@ import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
-import dev.ashlar.store.audit.AccessLog;
-import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.api.RequestMetrics.Kind;
 import dev.ashlar.store.api.RequestMetrics.Outcome;
+import dev.ashlar.store.audit.AccessLog;
+import dev.ashlar.store.audit.KeySpan;
 
 /**
  * The first route of the HTTP API: records each request in the metrics and the access log when its response begins. It runs

@@ -1,14 +1,10 @@
 package dev.ashlar.store.api;
 
-import dev.ashlar.store.keyspace.ApplyTimes;
-import dev.ashlar.etcd.proto.KeyspaceState;
-import dev.ashlar.etcd.proto.KeyspaceReport;
-import dev.ashlar.common.memory.Budget;
-import java.util.stream.Collectors;
-import java.util.function.Supplier;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -21,10 +17,14 @@ import io.vertx.ext.web.Router;
 import dev.ashlar.access.load.Admission;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.etcd.proto.KeyspaceReport;
+import dev.ashlar.etcd.proto.KeyspaceState;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.KeyspaceHeader;
+import dev.ashlar.store.keyspace.ApplyTimes;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replicas;
 
@@ -40,7 +40,8 @@ public class StoreAdmission {
 
     @Inject
     StoreAdmission(StoreConfig config, StoreMemory memory, Replicas replicas) {
-        this(memory.budget(), config.concurrencyTargetMs() * 1_000_000, () -> Optional.ofNullable(replicas.of(Replicas.KEYSPACES))
+        this(memory.budget(), config.concurrencyTargetMs() * 1_000_000, () -> Optional.ofNullable(
+                        replicas.of(Replicas.KEYSPACES))
                 .map(replica -> replica.kv().keyspaces()));
     }
 
@@ -89,5 +90,4 @@ public class StoreAdmission {
                 ? named
                 : OptionalInt.empty();
     }
-
 }

@@ -30,9 +30,9 @@ import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
-import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.api.Connections;
 import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 

@@ -1,6 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.Resources;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +32,7 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Pulse;
+import dev.ashlar.store.api.Resources;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.LiveView;
 import dev.ashlar.store.membership.MapState;

@@ -1,6 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.Headers;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +9,7 @@ import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.kv.command.Precondition;
 
 /**

@@ -1,9 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.KeyspaceDirectory;
-import dev.ashlar.store.api.AccessRoute;
-import dev.ashlar.store.api.Headers;
-import dev.ashlar.store.api.RouteSupport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -23,11 +19,14 @@ import dev.ashlar.access.Access;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.common.admission.Load;
-import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.KeyspaceDirectory;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;

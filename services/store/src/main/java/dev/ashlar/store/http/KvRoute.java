@@ -1,9 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.AccessRoute;
-import dev.ashlar.store.api.Fences;
-import dev.ashlar.store.api.BodyReader;
-import dev.ashlar.store.api.Bodies;
 import java.util.Optional;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
@@ -28,6 +24,10 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.BodyReader;
+import dev.ashlar.store.api.Fences;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.Precondition;

@@ -1,6 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.Headers;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +13,7 @@ import io.vertx.core.http.HttpServerRequest;
 
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.membership.Membership;

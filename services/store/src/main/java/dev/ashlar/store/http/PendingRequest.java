@@ -1,7 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.Fences;
-import dev.ashlar.store.api.Headers;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -22,6 +20,8 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
+import dev.ashlar.store.api.Fences;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.Deadlines;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.LeaderClient;

@@ -1,8 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.RequestMetrics;
-import dev.ashlar.store.api.AccessRoute;
-import dev.ashlar.store.api.Headers;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +27,9 @@ import dev.ashlar.common.key.ShardHash;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.RequestMetrics;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Deadlines;

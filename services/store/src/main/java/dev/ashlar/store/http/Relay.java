@@ -1,6 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.Headers;
 import java.util.List;
 
 import io.vertx.core.MultiMap;
@@ -8,6 +7,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.Protocol;
 

@@ -1,6 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.api.Headers;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import jakarta.inject.Inject;
@@ -12,6 +11,7 @@ import io.vertx.core.http.HttpServerResponse;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.Result;
 import dev.ashlar.store.forward.command.CommandCall;

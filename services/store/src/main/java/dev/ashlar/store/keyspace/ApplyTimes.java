@@ -1,6 +1,5 @@
 package dev.ashlar.store.keyspace;
 
-import java.util.stream.Collectors;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Time that a replica has spent applying the commands of each keyspace. Any thread may call. */
@@ -65,7 +65,8 @@ public final class ApplyTimes {
 
     /** Whether another keyspace has taken noticeable apply time in the last minute, and more than this one. */
     public boolean isDelayedByOthers(int keyspace) {
-        return isDelayedByOthers(keyspace, byNumber.keySet().stream().collect(Collectors.toMap(number -> number, this::recentNanos)));
+        return isDelayedByOthers(
+                keyspace, byNumber.keySet().stream().collect(Collectors.toMap(number -> number, this::recentNanos)));
     }
 
     /** The same rule for the {@link #recentNanos} of another replica, by the numbers of the keyspaces. */

@@ -1,14 +1,13 @@
 package dev.ashlar.store.keyspace;
 
-import dev.ashlar.etcd.proto.RequestOp;
-import java.util.List;
 import java.io.IOException;
-import java.util.stream.Stream;
+import java.util.List;
 
 import com.google.protobuf.CodedInputStream;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.mvcc.Applied;
 import dev.ashlar.mvcc.EtcdException;

@@ -1,14 +1,14 @@
 package dev.ashlar.store.legacy;
 
-import dev.ashlar.store.kv.KvReader;
-import dev.ashlar.mvcc.Keyspaces;
-import dev.ashlar.etcd.proto.CompactionRequest;
-import dev.ashlar.etcd.proto.KeyspaceCommand;
-import java.util.Optional;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
+import dev.ashlar.etcd.proto.CompactionRequest;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.kv.KvReader;
 
 /**
  * Choice of the revision to which a leader at data format 3 compacts the keyspace that has the keys of {@code /v1/kv}: every write there makes

@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.etcd.proto.Cleaning;
-import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.LeaseExpiry;
@@ -110,7 +109,8 @@ final class KeyspaceRound {
         }
         boolean isCleaning =
                 due.stream().anyMatch(command -> command.getKeyspace() == Keyspaces.DEFAULT && command.hasCleaning());
-        old.compaction(replica.kv(), isCleaning || pending.containsKey(Keyspaces.DEFAULT), nowMs).ifPresent(due::add);
+        old.compaction(replica.kv(), isCleaning || pending.containsKey(Keyspaces.DEFAULT), nowMs)
+                .ifPresent(due::add);
         return due.isEmpty() && nowMs - replica.kv().timeMs() >= STAMP_MS ? stamp() : due;
     }
 

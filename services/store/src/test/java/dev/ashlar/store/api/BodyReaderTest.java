@@ -1,6 +1,5 @@
 package dev.ashlar.store.api;
 
-import dev.ashlar.access.load.ConnectionMemory;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.access.load.Admission;
+import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
@@ -57,8 +57,11 @@ class BodyReaderTest {
                 .handler(routing -> reader.read(
                         routing.request(),
                         body -> {
-                            receivedNanos = ConnectionMemory.of(routing.request()).receivedNanos();
-                            routing.response().setStatusCode(Arrays.equals(body, value) ? 200 : 500).end();
+                            receivedNanos =
+                                    ConnectionMemory.of(routing.request()).receivedNanos();
+                            routing.response()
+                                    .setStatusCode(Arrays.equals(body, value) ? 200 : 500)
+                                    .end();
                         },
                         refused -> routing.response().setStatusCode(429).end()));
         server = vertx.createHttpServer()

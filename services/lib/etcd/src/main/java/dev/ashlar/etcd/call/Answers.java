@@ -12,9 +12,9 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 
+import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
-import dev.ashlar.etcd.proto.KeyValue;
 
 /** Encoding of responses. */
 public final class Answers {
@@ -41,7 +41,8 @@ public final class Answers {
     }
 
     private static ByteString whole(ResponseHeader header, Message answer) throws IOException {
-        byte[] bytes = new byte[CodedOutputStream.computeMessageSize(HEADER_FIELD, header) + answer.getSerializedSize()];
+        byte[] bytes =
+                new byte[CodedOutputStream.computeMessageSize(HEADER_FIELD, header) + answer.getSerializedSize()];
         CodedOutputStream out = CodedOutputStream.newInstance(bytes);
         out.writeMessage(HEADER_FIELD, header);
         answer.writeTo(out);

@@ -1,9 +1,9 @@
 package dev.ashlar.etcd.call;
 
-import com.google.protobuf.ByteString;
 import java.io.OutputStream;
 import java.util.Optional;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 

@@ -1,8 +1,8 @@
 package dev.ashlar.etcd.http;
 
-import io.netty.buffer.Unpooled;
 import java.util.Arrays;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;

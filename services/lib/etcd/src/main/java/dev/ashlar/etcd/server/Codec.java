@@ -1,8 +1,8 @@
 package dev.ashlar.etcd.server;
 
-import com.google.protobuf.ByteString;
 import java.util.Optional;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import dev.ashlar.etcd.call.Method;

@@ -1,8 +1,5 @@
 package dev.ashlar.etcd.server;
 
-import dev.ashlar.etcd.call.Answers;
-import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,8 +9,11 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 
+import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.feed.EventBatch;

@@ -1,8 +1,8 @@
 package dev.ashlar.etcd.server;
 
-import com.google.protobuf.ByteString;
 import java.util.function.BooleanSupplier;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

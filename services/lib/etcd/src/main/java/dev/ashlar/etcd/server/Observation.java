@@ -87,7 +87,8 @@ final class Observation {
 
     private void send(KeyValue leader, long revision) {
         answers.send(Answers.encode(
-                backend.header(revision),
-                LeaderResponse.newBuilder().setKv(leader).build()).toByteArray());
+                        backend.header(revision),
+                        LeaderResponse.newBuilder().setKv(leader).build())
+                .toByteArray());
     }
 }

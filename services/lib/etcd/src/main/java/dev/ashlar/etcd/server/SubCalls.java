@@ -1,8 +1,8 @@
 package dev.ashlar.etcd.server;
 
-import com.google.protobuf.ByteString;
 import java.util.function.Predicate;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;

@@ -13,7 +13,8 @@ import dev.ashlar.etcd.proto.ResponseHeader;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class AnswersTest {
-    private static final ResponseHeader HEADER = ResponseHeader.newBuilder().setRevision(7).build();
+    private static final ResponseHeader HEADER =
+            ResponseHeader.newBuilder().setRevision(7).build();
 
     @Test
     void aLongListHasTheUsualBytesInShortArrays() {
@@ -21,7 +22,8 @@ class AnswersTest {
 
         List<byte[]> arrays = Answers.arraysOf(Answers.encode(HEADER, list));
 
-        assertThat(joined(arrays)).isEqualTo(list.toBuilder().setHeader(HEADER).build().toByteArray());
+        assertThat(joined(arrays))
+                .isEqualTo(list.toBuilder().setHeader(HEADER).build().toByteArray());
         assertThat(arrays).allMatch(array -> array.length <= Answers.PIECE_BYTES_MAX);
     }
 
@@ -37,7 +39,8 @@ class AnswersTest {
 
     @Test
     void aPartOfAnArrayIsCopied() {
-        assertThat(joined(Answers.arraysOf(ByteString.copyFromUtf8("abcd").substring(1, 3)))).containsExactly('b', 'c');
+        assertThat(joined(Answers.arraysOf(ByteString.copyFromUtf8("abcd").substring(1, 3))))
+                .containsExactly('b', 'c');
     }
 
     private static RangeResponse list(int keys, int valueBytes) {

@@ -1,6 +1,5 @@
 package dev.ashlar.etcd.call;
 
-import dev.ashlar.common.admission.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;

@@ -22,7 +22,8 @@ final class BatchedReads {
         Future<Long> before = readBytes;
         Future<ByteString> response = read.apply(before.compose(bytes ->
                 bytes < BYTES_MAX ? Future.succeededFuture() : Future.failedFuture(EtcdError.NO_LEADER.exception())));
-        readBytes = before.compose(bytes -> response.map(done -> bytes + done.size()).otherwise(bytes));
+        readBytes = before.compose(
+                bytes -> response.map(done -> bytes + done.size()).otherwise(bytes));
         return response;
     }
 }

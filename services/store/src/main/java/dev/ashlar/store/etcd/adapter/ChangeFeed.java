@@ -1,20 +1,20 @@
 package dev.ashlar.store.etcd.adapter;
 
-import dev.ashlar.etcd.call.EtcdLoad;
-import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.ByteString;
 import java.util.Optional;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Resource;
+import dev.ashlar.etcd.call.EtcdLoad;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.mvcc.ChangeQuery;
 import dev.ashlar.mvcc.Changes;
@@ -112,7 +112,11 @@ class ChangeFeed {
     }
 
     private void send(int number, ChangeQuery query, long bytes, boolean mustBeWhole, Promise<ByteString> response) {
-        EtcdLoad.reserve(load.ofKeyspace(number), Resource.RESPONSE_BYTES, bytes, Promise.<Void>promise().future())
+        EtcdLoad.reserve(
+                        load.ofKeyspace(number),
+                        Resource.RESPONSE_BYTES,
+                        bytes,
+                        Promise.<Void>promise().future())
                 .onFailure(response::fail)
                 .onSuccess(memory -> local.changes(number, query)
                         .map(page -> {

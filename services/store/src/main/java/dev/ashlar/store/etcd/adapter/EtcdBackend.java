@@ -13,6 +13,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.access.Grants;
 import dev.ashlar.etcd.access.LeaseRights;
 import dev.ashlar.etcd.access.Logins;
@@ -22,7 +23,6 @@ import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.feed.ChangePages;
-import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceState;

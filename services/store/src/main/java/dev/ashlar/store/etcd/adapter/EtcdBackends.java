@@ -1,6 +1,5 @@
 package dev.ashlar.store.etcd.adapter;
 
-import dev.ashlar.etcd.call.EtcdLoad;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,12 +13,13 @@ import jakarta.inject.Singleton;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Caller;
-import dev.ashlar.common.admission.Load;
+import dev.ashlar.etcd.call.EtcdLoad;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
@@ -27,13 +27,13 @@ import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.raft.wire.Entry;
+import dev.ashlar.store.api.KeyspaceDirectory;
+import dev.ashlar.store.api.StoreAdmission;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.etcd.local.HostNames;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
 import dev.ashlar.store.etcd.local.Permissions;
 import dev.ashlar.store.etcd.local.ThisStore;
-import dev.ashlar.store.api.KeyspaceDirectory;
-import dev.ashlar.store.api.StoreAdmission;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.replica.Replica;
 

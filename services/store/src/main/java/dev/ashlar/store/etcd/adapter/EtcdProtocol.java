@@ -1,15 +1,15 @@
 package dev.ashlar.store.etcd.adapter;
 
-import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -152,7 +152,8 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<ByteSt
             byte[] body = response.body().getBytes();
             return isShort(requests.getFirst())
                     ? decodeBatch(shard, body, store)
-                    : Optional.of(List.of(new Result.Served<>(Future.succeededFuture(UnsafeByteOperations.unsafeWrap(body)), store)));
+                    : Optional.of(List.of(
+                            new Result.Served<>(Future.succeededFuture(UnsafeByteOperations.unsafeWrap(body)), store)));
         }
         // A version without etcd's API responds with 404.
         Optional<Result<Future<ByteString>>> refusal = response.status() == 404
@@ -174,8 +175,7 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<ByteSt
 
     private static Result<Future<ByteString>> result(int shard, ForwardedAnswer response, String store) {
         return response.getError().isEmpty()
-                ? new Result.Served<>(
-                        Future.succeededFuture(response.getAnswer()), store)
+                ? new Result.Served<>(Future.succeededFuture(response.getAnswer()), store)
                 : refusal(shard, EtcdRoute.errorNamed(response.getError()), store);
     }
 

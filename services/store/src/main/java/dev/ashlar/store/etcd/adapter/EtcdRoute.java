@@ -1,7 +1,5 @@
 package dev.ashlar.store.etcd.adapter;
 
-import dev.ashlar.etcd.call.Answers;
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -12,8 +10,8 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -22,6 +20,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.CopyStep;
@@ -34,14 +33,14 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.etcd.local.Asker;
 import dev.ashlar.store.etcd.local.LocalAdministration;
 import dev.ashlar.store.etcd.local.LocalExecutor;
 import dev.ashlar.store.forward.Forwarder;
 import dev.ashlar.store.forward.KeyspaceHeader;
 import dev.ashlar.store.forward.Leaders;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
@@ -162,15 +161,18 @@ public class EtcdRoute {
             answers.add(
                     call.getMethod().equals(Method.RANGE.name())
                             ? reads.add(turn -> read(call, asker, turn))
-                            : answer(call.getMethod(), call.getKeyspace(), call.getRequest().toByteArray(), asker));
+                            : answer(
+                                    call.getMethod(),
+                                    call.getKeyspace(),
+                                    call.getRequest().toByteArray(),
+                                    asker));
         }
         return Future.join(answers).transform(all -> {
             ForwardedAnswers.Builder message = ForwardedAnswers.newBuilder();
             for (Future<ByteString> answer : answers) {
                 message.addAnswers(
                         answer.succeeded()
-                                ? ForwardedAnswer.newBuilder()
-                                        .setAnswer(answer.result())
+                                ? ForwardedAnswer.newBuilder().setAnswer(answer.result())
                                 : ForwardedAnswer.newBuilder()
                                         .setError(errorOf(answer.cause()).name()));
             }

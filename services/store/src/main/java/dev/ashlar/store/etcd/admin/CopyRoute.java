@@ -1,12 +1,12 @@
 package dev.ashlar.store.etcd.admin;
 
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.vertx.core.Future;
@@ -26,12 +26,12 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.replica.Replicas;
 

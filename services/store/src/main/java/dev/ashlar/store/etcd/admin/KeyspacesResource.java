@@ -1,6 +1,5 @@
 package dev.ashlar.store.etcd.admin;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +19,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.protobuf.ByteString;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import io.smallrye.common.annotation.NonBlocking;
 import io.vertx.core.Future;
@@ -41,12 +41,12 @@ import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.api.Resources;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.etcd.local.DeclaredRetention;
-import dev.ashlar.store.api.AccessRoute;
-import dev.ashlar.store.api.Resources;
 
 /** {@code /v1/keyspaces}: lists the keyspaces, creates, compacts and deletes them, and sets their limits. Every request may be sent twice. */
 @Path("/v1/keyspaces")

@@ -23,12 +23,12 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.server.FieldCount;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.store.api.RouteSupport;
 
 /**
  * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, in the order of the

@@ -22,9 +22,9 @@ import io.vertx.ext.web.Router;
 import dev.ashlar.access.Access;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.dns.Names;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.etcd.local.MemberUrls.Endpoint;
-import dev.ashlar.store.api.RouteSupport;
 
 /**
  * Where the stores serve etcd's API. The map of the cluster does not have that port, so each store tells its own at {@code GET

@@ -1,13 +1,12 @@
 package dev.ashlar.store.etcd.local;
 
-import dev.ashlar.etcd.call.EtcdLoad;
-import com.google.protobuf.ByteString;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import io.vertx.core.Future;
 
-import dev.ashlar.common.admission.Load;
+import dev.ashlar.etcd.call.EtcdLoad;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;

@@ -1,10 +1,10 @@
 package dev.ashlar.store.etcd.local;
 
-import com.google.protobuf.ByteString;
 import java.util.Optional;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 

@@ -1,10 +1,10 @@
 package dev.ashlar.store.etcd.local;
 
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,9 +1,9 @@
 package dev.ashlar.store.etcd.local;
 
-import com.google.protobuf.ByteString;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import com.google.protobuf.ByteString;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 
@@ -26,7 +26,8 @@ final class ResponseMemory {
     private ResponseMemory() {}
 
     /** Runs a command whose response has about {@code bytes}. Without room it fails, and the command has not run. */
-    static Future<ByteString> ofCommand(Account account, long bytes, boolean mayWait, Supplier<Future<ByteString>> command) {
+    static Future<ByteString> ofCommand(
+            Account account, long bytes, boolean mayWait, Supplier<Future<ByteString>> command) {
         if (bytes <= Budget.UNRESERVED_BYTES) {
             return command.get();
         }
@@ -73,7 +74,8 @@ final class ResponseMemory {
         return MemoryWait.reserve(account, Resource.RESPONSE_BYTES, bytes);
     }
 
-    private static Future<ByteString> holding(Future<Reservation> reserved, Function<Reservation, Future<ByteString>> work) {
+    private static Future<ByteString> holding(
+            Future<Reservation> reserved, Function<Reservation, Future<ByteString>> work) {
         Promise<ByteString> response = Promise.promise();
         reserved.onFailure(late -> response.fail(EtcdError.TOO_MANY_REQUESTS.exception()))
                 .onSuccess(memory -> reserved.compose(work).onComplete(result -> {

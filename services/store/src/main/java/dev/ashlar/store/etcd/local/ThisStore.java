@@ -1,6 +1,5 @@
 package dev.ashlar.store.etcd.local;
 
-import com.google.protobuf.ByteString;
 import java.io.File;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import io.vertx.core.Future;
 
 import dev.ashlar.common.cluster.StoreInfo;

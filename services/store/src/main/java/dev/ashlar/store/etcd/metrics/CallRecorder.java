@@ -21,15 +21,15 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.server.Call;
 import dev.ashlar.etcd.server.CallListener;
 import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.store.api.RequestMetrics;
+import dev.ashlar.store.api.RequestMetrics.Kind;
+import dev.ashlar.store.api.RequestMetrics.MethodMeters;
+import dev.ashlar.store.api.RequestMetrics.Outcome;
 import dev.ashlar.store.audit.AccessLog;
 import dev.ashlar.store.audit.KeySpan;
 import dev.ashlar.store.etcd.adapter.EtcdBackend;
 import dev.ashlar.store.etcd.admin.KeyspaceAudit;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
-import dev.ashlar.store.api.RequestMetrics;
-import dev.ashlar.store.api.RequestMetrics.Kind;
-import dev.ashlar.store.api.RequestMetrics.MethodMeters;
-import dev.ashlar.store.api.RequestMetrics.Outcome;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /** Records each call of etcd's API in the metrics, the audit trail and the access log. On event loops. */

@@ -16,15 +16,15 @@ import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.api.Bodies;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.forward.command.CommandWire;
 import dev.ashlar.store.forward.command.LocalCommands;
-import dev.ashlar.store.api.Bodies;
-import dev.ashlar.store.api.Headers;
-import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.membership.ClusterMap;
 
 /**

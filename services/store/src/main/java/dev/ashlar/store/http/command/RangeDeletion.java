@@ -13,12 +13,12 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.audit.KeySpan;
-import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
-import dev.ashlar.store.api.RouteSupport;
 
 /**
  * {@code DELETE /v1/kv?prefix=}.

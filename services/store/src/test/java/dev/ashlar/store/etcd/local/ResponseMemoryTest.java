@@ -1,6 +1,5 @@
 package dev.ashlar.store.etcd.local;
 
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
+import com.google.protobuf.ByteString;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +49,7 @@ class ResponseMemoryTest {
         for (int i = 0; i < 100; i++) {
             reads.add(onLoop(() -> ResponseMemory.ofRead(account, true, memory -> {
                 ResponseMemory.fit(memory, 5 * MIB);
-                return vertx.timer(1).map(new byte[0]);
+                return vertx.timer(1).map(ByteString.EMPTY);
             })));
         }
 
@@ -64,10 +64,10 @@ class ResponseMemoryTest {
         Reservation others = account.tryReserve(RESPONSE_BYTES, 50 * MIB).orElseThrow();
 
         Future<ByteString> command =
-                ResponseMemory.ofCommand(account, MIB, false, () -> Future.succeededFuture(new byte[0]));
+                ResponseMemory.ofCommand(account, MIB, false, () -> Future.succeededFuture(ByteString.EMPTY));
         Future<ByteString> read = ResponseMemory.ofRead(account, false, memory -> {
             ResponseMemory.fit(memory, MIB);
-            return Future.succeededFuture(new byte[0]);
+            return Future.succeededFuture(ByteString.EMPTY);
         });
 
         assertThat(command.cause()).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
@@ -81,9 +81,9 @@ class ResponseMemoryTest {
         AtomicBoolean hasRun = new AtomicBoolean();
         CompletableFuture<Long> large = onLoop(() -> ResponseMemory.ofCommand(account, 8 * MIB, true, () -> {
             hasRun.set(true);
-            return Future.succeededFuture(new byte[0]);
+            return Future.succeededFuture(ByteString.EMPTY);
         }));
-        onLoop(() -> ResponseMemory.ofCommand(account, 100, true, () -> Future.succeededFuture(new byte[0])))
+        onLoop(() -> ResponseMemory.ofCommand(account, 100, true, () -> Future.succeededFuture(ByteString.EMPTY)))
                 .get(1, TimeUnit.MINUTES);
         await().until(() -> budget.waiting(RESPONSE_BYTES) == 1);
         assertThat(hasRun).isFalse();
