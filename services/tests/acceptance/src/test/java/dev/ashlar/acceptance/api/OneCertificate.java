@@ -82,4 +82,10 @@ final class OneCertificate extends X509ExtendedKeyManager {
     public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
         return null;
     }
+
+    /** For a mock that serves HTTPS. */
+    @Override
+    public String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+        return keyType.equals(key.getAlgorithm()) ? ALIAS : null;
+    }
 }

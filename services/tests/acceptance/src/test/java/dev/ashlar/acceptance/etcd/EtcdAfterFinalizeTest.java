@@ -1,6 +1,7 @@
 package dev.ashlar.acceptance.etcd;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -11,7 +12,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
+import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.client.AshlarClient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -81,6 +84,44 @@ class EtcdAfterFinalizeTest {
                     .has("header"));
 
             assertThat(first.get().path("count").asInt()).isEqualTo(1);
+        }
+    }
+
+    /** Data format 3 counts the replaced values of {@code /v1/kv} for the quota, but refuses no put of that API. */
+    @Test
+    void finalizeIsRefusedUntilTheQuotaOfDefaultHasRoom() {
+        try (EtcdCluster etcd = EtcdCluster.startOlder("finalize-quota", 1, 3)) {
+            LocalCluster cluster = etcd.finalized().cluster();
+            ServerProcess store = cluster.stores().getFirst();
+            assertThat(cli(etcd, "keyspace", "create", "default", "--quota", "1MiB"))
+                    .isZero();
+            try (AshlarClient client = AshlarClient.builder()
+                    .endpoints(store.ports().url())
+                    .timeout(Duration.ofSeconds(60))
+                    .build()) {
+                for (int i = 0; i < 15; i++) {
+                    client.put("large", new byte[100_000]);
+                }
+            }
+            etcd.upgrade();
+
+            cluster.await(
+                    "the store to report the quota",
+                    () -> AshlarCli.run(cluster, "finalize", "--check").output().contains("quota"));
+            for (Ran refused :
+                    List.of(AshlarCli.run(cluster, "finalize", "--check"), AshlarCli.run(cluster, "finalize"))) {
+                assertThat(refused.exit()).as(refused.output()).isEqualTo(3);
+                assertThat(refused.output()).contains("Nothing was changed", "keyspace create default --quota");
+            }
+            assertThat(cli(etcd, "put", "before", "1")).isZero();
+
+            assertThat(cli(etcd, "keyspace", "create", "default", "--quota", "8MiB"))
+                    .isZero();
+            cluster.await("finalize", () -> cli(etcd, "finalize") == 0);
+            cluster.await("data format 4", () -> cluster.view(store)
+                    .filter(view -> view.shards().getFirst().data().format() == 4)
+                    .isPresent());
+            assertThat(cli(etcd, "put", "after", "1")).isZero();
         }
     }
 

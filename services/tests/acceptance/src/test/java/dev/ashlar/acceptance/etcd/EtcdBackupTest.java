@@ -1,9 +1,11 @@
 package dev.ashlar.acceptance.etcd;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ShardSection;
 
 import static dev.ashlar.acceptance.etcd.EtcdCluster.base64;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -190,6 +196,42 @@ class EtcdBackupTest {
             Ran backup = AshlarCli.run(etcd.cluster(), "backup", directory.resolve("ttl.backup"));
 
             assertThat(backup.output()).containsPattern("2 keys, 1 keys? of etcd's API");
+        }
+    }
+
+    /** Regression: these keys came back with {@code mod_revision} 1, below what their readers had seen. */
+    @Test
+    void keysThatWereSavedWithoutRevisionsGetThatOfTheBackup() throws IOException {
+        Path file = directory.resolve("http-only.backup");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            BackupWriter writer = new BackupWriter(out, new BackupHeader("c-1", 1, "0.2.0", 1));
+            writer.shard(to -> {
+                ShardSection section = ShardSection.begin(to, 0, 9);
+                for (String key : List.of("a", "b")) {
+                    section.add(new BackupItem(key, key.getBytes(StandardCharsets.UTF_8), "text/plain", 9, 1, 0));
+                }
+                // Release 0.2.0 saves one row of a keyspace that only /v1/kv has written: its revision, here 7.
+                section.add(BackupItem.ofKeyspace(new byte[] {0x20, 7}));
+                return section.end();
+            });
+            writer.finish();
+        }
+        try (EtcdCluster etcd = EtcdCluster.start("etcd-backup-http-only", 1).finalized()) {
+            ServerProcess store = etcd.cluster().stores().getFirst();
+
+            Ran restore = AshlarCli.run(etcd.cluster(), "restore", file);
+
+            assertThat(restore.exit()).as(restore.output()).isZero();
+            for (String key : List.of("a", "b")) {
+                JsonNode restored = found(etcd, store, key).path(0);
+                assertThat(Stream.of("create_revision", "mod_revision", "version", "value"))
+                        .map(field -> restored.path(field).asText())
+                        .containsExactly("7", "7", "1", base64(key));
+                assertThat(new KeyspaceHttp(store, "default").send("GET", "/kv/" + key, ""))
+                        .startsWith("200")
+                        .endsWith(key);
+            }
+            assertThat(etcd.put(store, "a", "later")).isGreaterThan(7);
         }
     }
 

@@ -84,7 +84,11 @@ final class EtcdCluster implements AutoCloseable {
 
     /** Starts a cluster that an older version seems to have made, with one coordinator. */
     static EtcdCluster startOlder(String name, int stores) {
-        return new EtcdCluster(LocalCluster.start(name, new ClusterSize(stores, 1, 1), OLDER));
+        return startOlder(name, stores, FORMAT_BEFORE);
+    }
+
+    static EtcdCluster startOlder(String name, int stores, int format) {
+        return new EtcdCluster(LocalCluster.start(name, new ClusterSize(stores, 1, 1), older(format)));
     }
 
     /** Upgrades the coordinator of such a cluster. */
@@ -97,21 +101,23 @@ final class EtcdCluster implements AutoCloseable {
         cluster.awaitReady(next);
     }
 
-    /** Has the coordinators behave like a version whose newest data format is the one before keyspaces. JVMs alone. */
-    private static final Settings OLDER = new Settings() {
-        @Override
-        public void apply(String name, Map<String, String> environment) {
-            SETTINGS.apply(name, environment);
-            if (name.startsWith("coordinator-")) {
-                environment.put(JVM_OPTIONS, "-Ddev.ashlar.pretended-format=" + FORMAT_BEFORE);
+    /** Has the coordinators behave like a version with this newest data format. JVMs alone. */
+    private static Settings older(int format) {
+        return new Settings() {
+            @Override
+            public void apply(String name, Map<String, String> environment) {
+                SETTINGS.apply(name, environment);
+                if (name.startsWith("coordinator-")) {
+                    environment.put(JVM_OPTIONS, "-Ddev.ashlar.pretended-format=" + format);
+                }
             }
-        }
 
-        @Override
-        public Start start() {
-            return Start.ALWAYS_JVM;
-        }
-    };
+            @Override
+            public Start start() {
+                return Start.ALWAYS_JVM;
+            }
+        };
+    }
 
     /** Starts three stores of which only the last has the port, as at the beginning of a rollout. */
     static EtcdCluster startCanary(String name) {
