@@ -166,6 +166,7 @@ public final class BodyReader {
         private void receive(Reservation reserved) {
             memory = reserved;
             ConnectionMemory.of(request).holdUntilEnd(reserved);
+            ConnectionMemory.of(request).receiving();
             if (length > SMALL_BYTES) {
                 evictWhenStalled();
                 watchPace();

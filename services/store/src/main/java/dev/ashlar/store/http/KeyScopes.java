@@ -166,7 +166,7 @@ public class KeyScopes {
         }
         boolean isShort =
                 AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
-        Optional<Runnable> end = isShort ? load.tryHttpRequest(memory::receivedNanos) : load.tryHttpStream();
+        Optional<Runnable> end = isShort ? load.tryHttpRequest(memory::latencyNanos) : load.tryHttpStream();
         memory.atEnd(end.orElseThrow(() -> overloaded(path.keyspace())));
     }
 

@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -38,7 +40,7 @@ class BodyReaderTest {
     private final byte[] value = new byte[VALUE_BYTES];
     private final List<Socket> clients = new ArrayList<>();
     private HttpServer server;
-    private volatile long receivedNanos;
+    private final CompletableFuture<Long> latencyNanos = new CompletableFuture<>();
 
     @BeforeEach
     void start() {
@@ -53,16 +55,17 @@ class BodyReaderTest {
                                 request -> false,
                                 "Peer",
                                 _ -> OptionalInt.empty())::handle);
+        router.route().handler(routing -> {
+            ConnectionMemory memory = ConnectionMemory.of(routing.request());
+            memory.atEnd(() -> latencyNanos.complete(memory.latencyNanos()));
+            routing.next();
+        });
         router.route()
                 .handler(routing -> reader.read(
                         routing.request(),
-                        body -> {
-                            receivedNanos =
-                                    ConnectionMemory.of(routing.request()).receivedNanos();
-                            routing.response()
-                                    .setStatusCode(Arrays.equals(body, value) ? 200 : 500)
-                                    .end();
-                        },
+                        body -> routing.response()
+                                .setStatusCode(Arrays.equals(body, value) ? 200 : 500)
+                                .end(),
                         refused -> routing.response().setStatusCode(429).end()));
         server = vertx.createHttpServer()
                 .requestHandler(router)
@@ -109,13 +112,20 @@ class BodyReaderTest {
 
     /** Regression: slow uploads lowered the concurrency limit of their keyspace on an idle store. */
     @Test
-    void theLatencyOfARequestBeginsWithTheEndOfItsBody() throws IOException {
+    void theLatencyOfARequestBeginsWithTheEndOfItsBody() throws Exception {
         Socket client = beginSlowly();
         long resumedNanos = System.nanoTime();
 
         assertThat(finish(client, FIRST_BYTES)).isEqualTo("HTTP/1.1 200");
 
-        assertThat(receivedNanos - resumedNanos).isPositive();
+        assertThat(latencyNanos.get(2, TimeUnit.MINUTES)).isPositive().isLessThan(System.nanoTime() - resumedNanos);
+    }
+
+    @Test
+    void anAbortedUploadHasNoLatency() throws Exception {
+        beginSlowly().close();
+
+        assertThat(latencyNanos.get(2, TimeUnit.MINUTES)).isZero();
     }
 
     private Socket beginSlowly() throws IOException {

@@ -101,16 +101,13 @@ public final class Load {
     /**
      * Begins a request of the HTTP API for keys, which is refused beyond the concurrency limit. Returns what ends it.
      *
-     * @param receivedNanos tells at the end when the request had arrived completely
+     * @param latencyNanos tells at the end how long the request took after it had arrived completely
      */
-    public Optional<Runnable> tryHttpRequest(LongSupplier receivedNanos) {
+    public Optional<Runnable> tryHttpRequest(LongSupplier latencyNanos) {
         if (!count(rate.take(System.nanoTime()) && concurrency.tryBegin(false))) {
             return Optional.empty();
         }
-        return Optional.of(() -> {
-            long nowNanos = System.nanoTime();
-            concurrency.ended(nowNanos - receivedNanos.getAsLong(), nowNanos);
-        });
+        return Optional.of(() -> concurrency.ended(latencyNanos.getAsLong(), System.nanoTime()));
     }
 
     /** Begins a request of the HTTP API that waits or streams. Returns what ends it. */

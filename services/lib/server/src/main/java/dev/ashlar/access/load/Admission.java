@@ -88,10 +88,7 @@ public final class Admission {
                 routing.next();
             }
         } else if (limit.tryBegin(ofPeer || (request.headers().contains(peerHeader) && AccessFilter.isPeer(request)))) {
-            memory.atEnd(() -> {
-                long now = System.nanoTime();
-                limit.ended(now - memory.receivedNanos(), now);
-            });
+            memory.atEnd(() -> limit.ended(memory.latencyNanos(), System.nanoTime()));
             routing.next();
         } else {
             refuse(

@@ -42,6 +42,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     private long unsentBytes;
     private boolean isPolling;
     private boolean isOfPeer;
+    private boolean isReceiving;
     private long progressNanos;
     private long receivedNanos;
 
@@ -84,14 +85,20 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
         received();
     }
 
+    /** Records that the current request waits for its body, until {@link #received}. */
+    public void receiving() {
+        isReceiving = true;
+    }
+
     /** Records that the current request has arrived: its head, or later its whole body. */
     public void received() {
+        isReceiving = false;
         receivedNanos = System.nanoTime();
     }
 
-    /** The start of the current request's latency. The time that a slow client takes to send is no sign of overload. */
-    public long receivedNanos() {
-        return receivedNanos;
+    /** The time since the current request has arrived. The time that a slow client takes to send is no sign of overload. */
+    public long latencyNanos() {
+        return isReceiving ? 0 : System.nanoTime() - receivedNanos;
     }
 
     /** Runs a task when the response of the current request has ended, at the latest with the next request or the connection. */
