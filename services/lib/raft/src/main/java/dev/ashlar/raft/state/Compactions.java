@@ -90,7 +90,7 @@ public final class Compactions {
         return enqueue(low, high, false);
     }
 
-    /** Like {@link #request}, for a client that waits for the result: the {@link Compactor} does not throttle it. */
+    /** Like {@link #request}, for a client that waits for the result: it has its own queue in the {@link Compactor}. */
     public CompletableFuture<Void> requestNow(byte[] low, byte[] high) {
         return enqueue(low, high, true);
     }
@@ -107,7 +107,7 @@ public final class Compactions {
         Request request = new Request(low, high, isUrgent, new CompletableFuture<>());
         waiting.add(request);
         if (isUrgent) {
-            compactor.executeNow(() -> run(request));
+            compactor.executeAwaited(() -> run(request));
         } else {
             compactor.execute(() -> run(request));
         }

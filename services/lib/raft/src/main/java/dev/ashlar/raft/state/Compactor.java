@@ -8,11 +8,13 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The thread that runs the manual compactions of a process, one at a time. After a burst of ten seconds, those that no client
- * waits for get a tenth of the time, so that scans and deletions cannot keep the disk busy with them. Thread-safe.
+ * The thread that runs the manual compactions of a process, one at a time. After a burst of ten seconds, those in the background
+ * get a tenth of the time, and those that a client waits for a quarter, so that no keyspace can keep the disk busy with them.
+ * Thread-safe.
  */
 final class Compactor {
-    private static final int TIME_SHARE = 10;
+    private static final int BACKGROUND_SHARE = 10;
+    private static final int AWAITED_SHARE = 4;
     private static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ScheduledExecutorService worker = Executors.newSingleThreadScheduledExecutor(
@@ -20,57 +22,75 @@ final class Compactor {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("state-checks").factory());
 
-    /** Throttled compactions, of which the first is scheduled or running. Belongs to the worker. */
-    private final Queue<Runnable> throttled = new ArrayDeque<>();
-
-    /** Earliest start of the next throttled compaction. Belongs to the worker. */
-    private long nextNanos;
+    private final ThrottledQueue background;
+    private final ThrottledQueue awaited;
 
     Compactor() {
-        this(System.nanoTime() - TIME_SHARE * BURST_NANOS);
+        this(longAgoNanos(), longAgoNanos());
     }
 
-    /** @param firstNanos earliest start of the first throttled compaction */
-    Compactor(long firstNanos) {
-        this.nextNanos = firstNanos;
+    /** Takes the earliest start of the first compaction of each kind. */
+    Compactor(long backgroundNanos, long awaitedNanos) {
+        this.background = new ThrottledQueue(BACKGROUND_SHARE, backgroundNanos);
+        this.awaited = new ThrottledQueue(AWAITED_SHARE, awaitedNanos);
     }
 
-    /** Runs a compaction within the tenth of the time. */
+    private static long longAgoNanos() {
+        return System.nanoTime() - BACKGROUND_SHARE * BURST_NANOS;
+    }
+
+    /** Runs a compaction in the background. */
     void execute(Runnable compaction) {
-        worker.execute(() -> {
-            throttled.add(compaction);
-            if (throttled.size() == 1) {
+        worker.execute(() -> background.add(compaction));
+    }
+
+    /** Runs a compaction that a client waits for. It does not wait for the pauses of the background. */
+    void executeAwaited(Runnable compaction) {
+        worker.execute(() -> awaited.add(compaction));
+    }
+
+    /** Compactions that get one part in {@code share} of the time. The first is scheduled or running. Belongs to the worker. */
+    private final class ThrottledQueue {
+        private final Queue<Runnable> queue = new ArrayDeque<>();
+        private final int share;
+
+        /** Earliest start of the next compaction. */
+        private long nextNanos;
+
+        ThrottledQueue(int share, long firstNanos) {
+            this.share = share;
+            this.nextNanos = firstNanos;
+        }
+
+        void add(Runnable compaction) {
+            queue.add(compaction);
+            if (queue.size() == 1) {
                 scheduleNext();
             }
-        });
-    }
+        }
 
-    /** Runs a compaction as soon as the thread is free. Its time does not delay the throttled ones further. */
-    void executeNow(Runnable compaction) {
-        worker.execute(compaction);
-    }
+        private void scheduleNext() {
+            var unused = worker.schedule(this::runNext, nextNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
 
-    private void scheduleNext() {
-        var unused = worker.schedule(this::runNext, nextNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-    }
-
-    private void runNext() {
-        long startNanos = System.nanoTime();
-        try {
-            throttled.element().run();
-        } finally {
-            throttled.remove();
-            nextNanos = next(nextNanos, startNanos, System.nanoTime());
-            if (!throttled.isEmpty()) {
-                scheduleNext();
+        private void runNext() {
+            long startNanos = System.nanoTime();
+            try {
+                queue.element().run();
+            } finally {
+                queue.remove();
+                nextNanos = next(share, nextNanos, startNanos, System.nanoTime());
+                if (!queue.isEmpty()) {
+                    scheduleNext();
+                }
             }
         }
     }
 
     /** Earliest start of a compaction after one that could have started at {@code earliestNanos}. */
-    static long next(long earliestNanos, long startNanos, long endNanos) {
-        long savedNanos = Math.min(startNanos - earliestNanos, TIME_SHARE * BURST_NANOS);
-        return startNanos - savedNanos + TIME_SHARE * (endNanos - startNanos);
+    static long next(int share, long earliestNanos, long startNanos, long endNanos) {
+        long savedNanos = Math.min(startNanos - earliestNanos, share * BURST_NANOS);
+        return startNanos - savedNanos + share * (endNanos - startNanos);
     }
 
     /** Repeats a short check, also while a compaction runs. The check must not wait for a database's guard. */

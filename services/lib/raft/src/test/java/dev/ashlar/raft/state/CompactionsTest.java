@@ -61,14 +61,14 @@ class CompactionsTest {
     void afterABurstCompactionsGetATenthOfTheTime() {
         long longAgo = -1_000 * SECOND;
 
-        assertThat(Compactor.next(longAgo, 0, 5 * SECOND)).isNegative();
-        assertThat(Compactor.next(longAgo, 0, 15 * SECOND)).isEqualTo(50 * SECOND);
-        assertThat(Compactor.next(0, 0, SECOND)).isEqualTo(10 * SECOND);
+        assertThat(Compactor.next(10, longAgo, 0, 5 * SECOND)).isNegative();
+        assertThat(Compactor.next(10, longAgo, 0, 15 * SECOND)).isEqualTo(50 * SECOND);
+        assertThat(Compactor.next(10, 0, 0, SECOND)).isEqualTo(10 * SECOND);
     }
 
     @Test
     void anExplicitCompactionDoesNotWaitForThePause() throws Exception {
-        Compactor paused = new Compactor(System.nanoTime() + TimeUnit.DAYS.toNanos(1));
+        Compactor paused = new Compactor(System.nanoTime() + TimeUnit.DAYS.toNanos(1), System.nanoTime());
         try (StateFixture fixture = new StateFixture();
                 Register register = fixture.open("state")) {
             fill(register, 2);
@@ -80,6 +80,24 @@ class CompactionsTest {
 
             assertThat(register.fileBytes()).isPositive();
             assertThat(throttled).isNotDone();
+        } finally {
+            paused.close();
+        }
+    }
+
+    /** Regression: a client that repeated its defragmentation kept the thread and the disk busy. */
+    @Test
+    void explicitCompactionsHavePausesOfTheirOwn() throws Exception {
+        Compactor paused = new Compactor(System.nanoTime(), System.nanoTime() + TimeUnit.DAYS.toNanos(1));
+        CompletableFuture<Void> awaited = new CompletableFuture<>();
+        CompletableFuture<Void> background = new CompletableFuture<>();
+        try {
+            paused.executeAwaited(() -> awaited.complete(null));
+            paused.execute(() -> background.complete(null));
+
+            background.get(2, TimeUnit.MINUTES);
+
+            assertThat(awaited).isNotDone();
         } finally {
             paused.close();
         }
