@@ -21,7 +21,7 @@ import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
-import dev.ashlar.etcd.call.EtcdLoad;
+import dev.ashlar.etcd.load.EtcdLoad;
 import dev.ashlar.mvcc.ChangeQuery;
 import dev.ashlar.mvcc.Changes;
 

@@ -19,7 +19,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Caller;
-import dev.ashlar.etcd.call.EtcdLoad;
+import dev.ashlar.etcd.load.EtcdLoad;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;

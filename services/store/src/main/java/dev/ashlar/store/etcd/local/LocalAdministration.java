@@ -6,7 +6,7 @@ import jakarta.inject.Singleton;
 import com.google.protobuf.ByteString;
 import io.vertx.core.Future;
 
-import dev.ashlar.etcd.call.EtcdLoad;
+import dev.ashlar.etcd.load.EtcdLoad;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;

@@ -1,4 +1,4 @@
-package dev.ashlar.etcd.call;
+package dev.ashlar.etcd.load;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -170,7 +170,7 @@ class EtcdLoadTest {
     }
 
     private static Runnable httpRequest(Load load) {
-        return load.tryHttpRequest(System::nanoTime).orElseThrow(EtcdError.TOO_MANY_REQUESTS::exception);
+        return load.tryHttpRequest(() -> 0).orElseThrow(EtcdError.TOO_MANY_REQUESTS::exception);
     }
 
     private static <T> T await(Future<T> future) throws Exception {

@@ -1,4 +1,4 @@
-package dev.ashlar.etcd.call;
+package dev.ashlar.etcd.load;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
