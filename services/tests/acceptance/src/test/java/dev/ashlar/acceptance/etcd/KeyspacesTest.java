@@ -110,6 +110,28 @@ class KeyspacesTest {
     }
 
     @Test
+    void theRecipeForAFullDatabaseWorksWithoutAPause() {
+        EtcdCluster etcd = new EtcdCluster(ALONE.cluster());
+        ServerProcess store = etcd.cluster().stores().getFirst();
+        run(etcd, "create", "full", "--quota", "1MiB");
+        HostClient full = new HostClient("full.ashlar.svc");
+        String put = "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64("status"), base64("x".repeat(100_000)));
+        etcd.cluster().await("the quota to be used up", () -> full.call(store, "kv/put", put)
+                .path("message")
+                .asText()
+                .contains("database space exceeded"));
+        long revision = full.call(store, "kv/range", ALL).at("/header/revision").asLong();
+
+        List<JsonNode> responses = List.of(
+                full.call(store, "kv/compaction", "{\"revision\":" + revision + "}"),
+                full.call(store, "maintenance/defragment", "{}"),
+                full.call(store, "maintenance/alarm", "{\"action\":\"DEACTIVATE\",\"alarm\":\"NOSPACE\"}"),
+                full.call(store, "kv/put", put));
+
+        assertThat(responses).noneMatch(response -> response.has("message"));
+    }
+
+    @Test
     void aKeyspaceBeyondItsRateIsRefusedAndTheOthersGoOn() {
         EtcdCluster etcd = new EtcdCluster(ALONE.cluster());
         ServerProcess store = etcd.cluster().stores().getFirst();
