@@ -72,7 +72,7 @@ public final class AshlarCli {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
         builder.environment().put("JAVA_HOME", java);
-        builder.environment().putAll(environment);
+        setEnvironment(builder, environment);
         return builder;
     }
 
@@ -90,8 +90,15 @@ public final class AshlarCli {
                         : programs.jvmAsShipped(Programs.java(), Service.STORE, List.of("-XX:TieredStopAtLevel=1")));
         Stream.of(arguments).map(Object::toString).forEach(command::add);
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().putAll(environment);
+        setEnvironment(builder, environment);
         return run(builder);
+    }
+
+    /** The machine's own AWS settings could send a command to an address other than the test's. */
+    private static void setEnvironment(ProcessBuilder builder, Map<String, String> environment) {
+        builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
+        builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+        builder.environment().putAll(environment);
     }
 
     private static Ran run(ProcessBuilder builder) {

@@ -469,6 +469,7 @@ class MigrateTest {
                         ashlar.call("lease/grant", "{'TTL':60}"),
                         ashlar.events(1, 1).getFirst()))
                 .allSatisfy(response -> assertThat(response.toString()).contains("opens at the cutover"));
+        assertThat(send("GET", "/v1/keyspaces", new byte[0]).body()).contains("\"migrating\"");
         assertThat(List.of(kv("GET", "a"), kv("PUT", "early")))
                 .allSatisfy(response -> assertThat(response.statusCode()).isEqualTo(503));
     }
