@@ -1,5 +1,4 @@
 # The node of store-2 loses its network: writes go on through the other two; the node returns and nothing is lost.
-if covered_by force-delete; then return 0; fi
 client_up
 cut_off_store cut
 node_fault heal "$node" > /dev/null
