@@ -1,0 +1,2 @@
+/** Adapts {@link dev.ashlar.common.admission.Load}, which has the limits of a keyspace, to etcd's port. */
+package dev.ashlar.etcd.load;
