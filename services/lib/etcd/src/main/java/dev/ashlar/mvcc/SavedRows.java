@@ -8,7 +8,6 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.AuthRow;
-import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.SavedLease;
@@ -58,19 +57,13 @@ final class SavedRows {
         versions.newestIn(new KeyRange(last.concat(ZERO), ZERO), one -> {
             boolean isRevoked = counters.hasRevocation()
                     && one.version().getLease() == counters.getRevocation().getLease();
-            return isRevoked || (found.add(one) && limit.add(one.key().size()));
+            return isRevoked || (found.add(one) && limit.add(one.version().getBytes()));
         });
         List<SavedRow> part = new ArrayList<>();
-        long bytes = 0;
         for (Versions.Found one : found) {
-            if (bytes >= PART_BYTES) {
-                break;
-            }
-            KeyValue value = versions.value(one.key(), one.version());
-            bytes += value.getSerializedSize();
             part.add(SavedRow.newBuilder()
                     .setKey(SavedKey.newBuilder()
-                            .setKv(value)
+                            .setKv(versions.value(one.key(), one.version()))
                             .setChange(one.version().getChange())
                             // The items of a backup have the content types of the key table.
                             .setContentType(

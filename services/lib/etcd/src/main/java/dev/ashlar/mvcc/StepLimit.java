@@ -15,15 +15,15 @@ final class StepLimit {
         this(rows, KEY_BYTES_MAX);
     }
 
-    StepLimit(int rows, long keyBytes) {
+    StepLimit(int rows, long bytes) {
         rowsLeft = rows;
-        bytesLeft = keyBytes;
+        bytesLeft = bytes;
     }
 
     /** Counts a row, and returns whether there is room for another. */
-    boolean add(int keyBytes) {
+    boolean add(int bytes) {
         rowsLeft--;
-        bytesLeft -= keyBytes;
+        bytesLeft -= bytes;
         return !isReached();
     }
 

@@ -61,6 +61,38 @@ class BackupsTest {
                 .answer();
     }
 
+    @Test
+    void aBackupOfLargeValuesScansEachKeyOnce() throws IOException {
+        Table.Changing table = MemoryTable.empty();
+        MvccKeyspace large = MvccKeyspace.open(table, 0);
+        for (int i = 0; i < 50; i++) {
+            apply(large, KeyspaceCommand.newBuilder().setPut(put("key" + i, "v".repeat(100_000), 0)), 0);
+        }
+        int[] scanned = {0};
+        Table counting = new Table() {
+            @Override
+            public Optional<byte[]> get(byte[] key) throws IOException {
+                return table.get(key);
+            }
+
+            @Override
+            public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
+                table.scan(low, high, (row, value) -> ++scanned[0] > 0 && visitor.visit(row, value));
+            }
+
+            @Override
+            public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
+                table.scanBackward(low, high, visitor);
+            }
+        };
+
+        List<List<SavedRow>> parts = parts(MvccKeyspace.open(new Overlay(counting), 0));
+
+        assertThat(parts.stream().flatMap(List::stream).filter(SavedRow::hasKey))
+                .hasSize(50);
+        assertThat(scanned[0]).isEqualTo(50);
+    }
+
     private static List<List<SavedRow>> parts(MvccKeyspace keyspace) throws IOException {
         List<List<SavedRow>> parts = new ArrayList<>();
         for (List<SavedRow> part = keyspace.saved(Optional.empty());

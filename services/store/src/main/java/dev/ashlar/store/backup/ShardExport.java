@@ -164,6 +164,8 @@ public final class ShardExport {
         private final int keyspace;
         private List<SavedRow> part;
         private int index;
+        /** Whether the row at {@link #index} belongs into the backup. Finding that out takes a lookup. */
+        private boolean isChecked;
 
         SavedRows(KvView view, int keyspace) throws IOException {
             this.view = view;
@@ -172,17 +174,17 @@ public final class ShardExport {
         }
 
         private boolean hasNext() throws IOException {
-            while (!part.isEmpty()) {
+            while (!isChecked && !part.isEmpty()) {
                 if (index == part.size()) {
                     part = view.keyspace(keyspace, Optional.of(part.getLast()));
                     index = 0;
                 } else if (view.isCopyOfExpiringKey(keyspace, part.get(index))) {
                     index++;
                 } else {
-                    return true;
+                    isChecked = true;
                 }
             }
-            return false;
+            return isChecked;
         }
 
         /** Whether the next row is a key, and its comparison with {@code key} passes the test. */
@@ -195,6 +197,7 @@ public final class ShardExport {
 
         byte[] take() throws IOException {
             SavedRow row = part.get(index++);
+            isChecked = false;
             return row.hasRevision() && view.isHttpOnly(keyspace)
                     ? EtcdRow.httpOnlyEnd(row.getRevision())
                     : row.toByteArray();
