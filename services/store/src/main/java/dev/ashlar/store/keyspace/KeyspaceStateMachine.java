@@ -185,7 +185,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
             if (needed > DeletionSize.bytesMax()) {
                 LOG.warnf(
                         "log entry %d deletes keys whose rows take at least %d MiB, and the heap has %d MiB. If this store now"
-                                + " ends with OutOfMemoryError, no data is lost: start it once with a heap of %d MiB"
+                                + " runs out of memory, no data is lost: start it once with a heap of %d MiB"
                                 + " (runbook: \"A store crashes on one log entry\")",
                         appliedIndex() + 1, needed >> 20, Runtime.getRuntime().maxMemory() >> 20, (4 * needed) >> 20);
             }

@@ -1,7 +1,9 @@
 package dev.ashlar.acceptance.release;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Base64;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -43,12 +45,14 @@ class CrashLoopTest {
     };
 
     @Test
-    void thisVersionOpensItWithTheSameHeap() {
+    void thisVersionOpensItWithTheSameHeap() throws IOException {
         try (LocalCluster cluster = LocalCluster.start("crash-loop", new ClusterSize(1, 1, 1), LAST_RELEASE)) {
             ServerProcess store = cluster.stores().getFirst();
             eventually("the first put", () -> call(store, "kv/put", keyOf("kept")));
             fill(store);
             deleteUntilTheCrash(cluster, store);
+            // Closing the cluster checks the logs for errors, and only this version's must be free of them.
+            Files.move(store.log(), store.log().resolveSibling("last-release.log"));
 
             store.startFrom(Programs.find());
 
