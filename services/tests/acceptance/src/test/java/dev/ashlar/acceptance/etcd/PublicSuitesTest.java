@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -30,8 +31,21 @@ class PublicSuitesTest {
     /** Time between two changes of the leader. */
     private static final long MOVE_EVERY_S = 3;
 
-    /** The number of cases in the suites of recorded responses. All must pass, and none may be skipped. */
-    private static final Map<String, Integer> CASES = Map.of("clients", 126, "gateway", 37, "etcdctl", 24);
+    private record Cases(long passed, long skipped) {}
+
+    /**
+     * The cases of each suite, without those of the known failures and of {@link #SKIPS_ITSELF}. Most skipped cases of {@code
+     * original} need a server that the test starts itself.
+     */
+    private static final Map<String, Cases> CASES = Map.of(
+            "clients", new Cases(126, 0),
+            "gateway", new Cases(37, 0),
+            "etcdctl", new Cases(24, 0),
+            "kubernetes", new Cases(903, 4),
+            "original", new Cases(397, 268));
+
+    /** This test skips itself if an event arrives before the connection is cut. */
+    private static final String SKIPS_ITSELF = "watch/TestWatchResumeAfterDisconnect";
 
     /**
      * A test of the suite {@code original} that may fail for a known reason.
@@ -161,19 +175,26 @@ class PublicSuitesTest {
 
     /** The suites skip a case when the server does not know its call, and still succeed. */
     private static void checkNoCaseIsMissing(List<String> lines, String notPassed) {
-        List<String> names = List.of(SUITES.split(","));
-        List<String> totals = lines.stream()
-                .filter(line -> line.matches("[1-9]\\d* passed, \\d+ failed, \\d+ skipped"))
-                .toList();
-        assertThat(totals).as(notPassed).hasSameSizeAs(names);
-        for (int i = 0; i < names.size(); i++) {
-            if (CASES.containsKey(names.get(i))) {
-                assertThat(totals.get(i))
-                        .as(notPassed)
-                        .isEqualTo(CASES.get(names.get(i)) + " passed, 0 failed, 0 skipped");
+        List<Cases> counted = new ArrayList<>();
+        int from = 0;
+        for (int to = 0; to < lines.size(); to++) {
+            if (lines.get(to).matches("\\d+ passed, \\d+ failed, \\d+ skipped")) {
+                List<String> suite = lines.subList(from, to);
+                counted.add(new Cases(count(suite, "pass "), count(suite, "skip ")));
+                from = to;
             }
         }
+        assertThat(counted)
+                .as(notPassed)
+                .isEqualTo(Stream.of(SUITES.split(",")).map(CASES::get).toList());
         assertThat(lines).noneMatch(line -> line.matches("skip \\S+: the server has no RangeStream"));
+    }
+
+    private static long count(List<String> lines, String outcome) {
+        return lines.stream()
+                .filter(line -> line.startsWith(outcome) && !line.startsWith(outcome + SKIPS_ITSELF))
+                .filter(line -> Stream.of(ONE_MEMBER, ONE_LEADER, TIME_LIMIT).noneMatch(known -> known.isIn(line)))
+                .count();
     }
 
     private static void passesOnOneStore(KnownFailure failure) throws IOException, InterruptedException {
