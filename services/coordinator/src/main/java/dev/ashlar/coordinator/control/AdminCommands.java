@@ -113,6 +113,7 @@ public final class AdminCommands {
         if (format <= now) {
             return CompletableFuture.completedFuture(new AdminAnswer("cluster", "data format " + now, false));
         }
+        FinalizeChecks.requireReports(state, seen.observed());
         FinalizeChecks.requireQuota(state, seen.observed());
         FinalizeChecks.requireSpace(state, seen.observed());
         return control.commit(new ClusterCommand.Finalize(format, wallMs.getAsLong()))
@@ -141,6 +142,7 @@ public final class AdminCommands {
         if (format <= now) {
             return new AdminAnswer("cluster", "data format " + now + ", the newest one; nothing to do", false);
         }
+        FinalizeChecks.requireReports(state, seen.observed());
         FinalizeChecks.requireQuota(state, seen.observed());
         List<String> older = Stream.concat(
                         olderCoordinators.stream(),

@@ -10,7 +10,9 @@ import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.membership.Timing;
 import dev.ashlar.coordinator.state.ClusterState;
+import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
 
 /**
@@ -41,6 +43,24 @@ public final class FinalizeChecks {
         if (state.initialized() && format > state.meta().formatVersion() && !olderCoordinators.isEmpty()) {
             throw unfinished("these coordinators are not known to read data format " + format + ": "
                     + String.join(", ", olderCoordinators));
+        }
+    }
+
+    /**
+     * Throws {@code no_leader}, which clients retry, until every running store has reported. A new leader of the
+     * coordinators has no reports at first, and would take that for enough disk space and quota.
+     */
+    static void requireReports(ClusterState state, Observed observed) {
+        List<String> stores = state.presentStores().stream()
+                .filter(store -> store.presence() == Presence.UP && observed.store(store.id()).isEmpty())
+                .map(store -> store.id().name())
+                .toList();
+        if (!stores.isEmpty()) {
+            throw new ApiException(
+                    ErrorCode.NO_LEADER,
+                    "the leading coordinator has no report of these stores yet: " + String.join(", ", stores)
+                            + ". Nothing was changed; try again",
+                    Timing.HEARTBEAT_MS);
         }
     }
 

@@ -75,6 +75,19 @@ class FinalizeChecksTest {
                 .doesNotThrowAnyException();
     }
 
+    @Test
+    void aNewLeaderWaitsForTheReportsOfAllRunningStores() {
+        StoreSeen healthy = reporting("follower", "");
+
+        assertThatThrownBy(() -> FinalizeChecks.requireReports(old, observed(Map.of(id("b"), healthy))))
+                .isInstanceOfSatisfying(ApiException.class, refusal -> assertThat(refusal.code())
+                        .isEqualTo(ErrorCode.NO_LEADER))
+                .hasMessageContaining("yet: a, c. Nothing was changed");
+        assertThatCode(() -> FinalizeChecks.requireReports(
+                        old, observed(Map.of(id("a"), healthy, id("b"), healthy, id("c"), healthy))))
+                .doesNotThrowAnyException();
+    }
+
     private static Observed observed(Map<StoreId, StoreSeen> stores) {
         return new Observed(0, stores, Map.of(), Map.of(), Map.of());
     }

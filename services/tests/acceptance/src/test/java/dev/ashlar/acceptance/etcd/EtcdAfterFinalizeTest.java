@@ -107,7 +107,7 @@ class EtcdAfterFinalizeTest {
 
             cluster.await(
                     "the store to report the quota",
-                    () -> AshlarCli.run(cluster, "finalize", "--check").output().contains("quota"));
+                    () -> AshlarCli.run(cluster, "finalize", "--check").output().contains("95 % of its quota"));
             for (Ran refused :
                     List.of(AshlarCli.run(cluster, "finalize", "--check"), AshlarCli.run(cluster, "finalize"))) {
                 assertThat(refused.exit()).as(refused.output()).isEqualTo(3);
