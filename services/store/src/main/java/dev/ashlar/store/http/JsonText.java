@@ -24,6 +24,10 @@ public final class JsonText {
     /** A string in quotes. */
     public static void quote(StringBuilder out, String text) {
         out.append('"');
+        if (needsNoEscape(text)) {
+            out.append(text).append('"');
+            return;
+        }
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             switch (c) {
@@ -46,5 +50,15 @@ public final class JsonText {
             }
         }
         out.append('"');
+    }
+
+    private static boolean needsNoEscape(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c < ' ' || c > '~' || c == '"' || c == '\\') {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -19,6 +19,9 @@ final class PageText {
     /** Shorter values are written out at once: a part of their own would cost more. */
     private static final int OWN_PART_BYTES_MIN = 1 << 10;
 
+    /** Length at which the text becomes a part. A native executable maps new pages for each array above 128 KiB. */
+    private static final int TEXT_CHARS_MAX = 16 << 10;
+
     /** Bytes as they go out, or a value that goes out as base64. */
     @SuppressWarnings("ArrayRecordComponent") // Short-lived, nobody compares them.
     private record Part(byte[] bytes, boolean base64) {
@@ -39,8 +42,11 @@ final class PageText {
         return page;
     }
 
-    /** To be written to by whoever makes the page. */
+    /** The end of the text, to append to. Always the same builder; ask for it between whole characters, and for each item. */
     StringBuilder text() {
+        if (text.length() >= TEXT_CHARS_MAX) {
+            endOfText();
+        }
         return text;
     }
 
