@@ -43,7 +43,10 @@ public final class HttpPort {
                 .setHttp2ClearTextEnabled(false)
                 .setHandle100ContinueAutomatically(true)
                 .setUseAlpn(false)
-                .setSslEngineOptions(new BothProtocols());
+                .setSslEngineOptions(new BothProtocols(
+                        options.getSslEngineOptions() instanceof JdkSSLEngineOptions given
+                                ? given
+                                : new JdkSSLEngineOptions()));
         this.handler = handler;
     }
 
@@ -104,6 +107,11 @@ public final class HttpPort {
 
     /** TLS that offers HTTP/2 by ALPN, as gRPC demands, although Vert.x is told not to use it. */
     private static final class BothProtocols extends JdkSSLEngineOptions {
+        BothProtocols(JdkSSLEngineOptions given) {
+            setPooledHeapBuffers(given.isPooledHeapBuffers());
+            setUseWorkerThread(given.getUseWorkerThread());
+        }
+
         @Override
         public JdkSSLEngineOptions copy() {
             return this;

@@ -13,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.JdkSSLEngineOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
@@ -116,7 +117,8 @@ public final class Certificates implements AutoCloseable {
 
     /** Gives the server of the API the certificate and the authorities; its other options stay. */
     public void serveApi(HttpServerOptions options) {
-        showing(options);
+        // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
+        showing(options).setSslEngineOptions(engine().setUseWorkerThread(true));
     }
 
     /**
@@ -149,10 +151,16 @@ public final class Certificates implements AutoCloseable {
     private <T extends TCPSSLOptions> T between(T options) {
         showing(options)
                 .setSsl(true)
+                .setSslEngineOptions(engine())
                 .setEnabledSecureTransportProtocols(PROTOCOLS)
                 .setSslHandshakeTimeout(HANDSHAKE_MS)
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
         return options;
+    }
+
+    /** Without the pool, each record that is sent allocates 16 KiB of heap. */
+    private static JdkSSLEngineOptions engine() {
+        return new JdkSSLEngineOptions().setPooledHeapBuffers(true);
     }
 
     private TCPSSLOptions showing(TCPSSLOptions options) {
