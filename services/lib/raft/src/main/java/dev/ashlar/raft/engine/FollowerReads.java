@@ -31,8 +31,11 @@ import dev.ashlar.raft.wire.ReadIndex;
  * <p>Engine thread only; the callbacks run there as well.
  */
 final class FollowerReads {
-    /** Longer than the state may take: a busy leader would let a forwarded read wait as well. */
-    private static final long ANSWER_NANOS = 100_000_000;
+    /**
+     * Much longer than the state may take. A busy leader would let a forwarded read wait as well, and forwarded lists would keep it
+     * busy, so that the followers would never serve them again.
+     */
+    private static final long ANSWER_NANOS = 500_000_000;
 
     private static final long STATE_NANOS = 20_000_000;
     private static final long PAUSE_NANOS = 1_000_000_000;
