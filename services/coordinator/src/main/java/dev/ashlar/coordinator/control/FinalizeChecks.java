@@ -52,7 +52,8 @@ public final class FinalizeChecks {
      */
     static void requireReports(ClusterState state, Observed observed) {
         List<String> stores = state.presentStores().stream()
-                .filter(store -> store.presence() == Presence.UP && observed.store(store.id()).isEmpty())
+                .filter(store -> store.presence() == Presence.UP
+                        && observed.store(store.id()).isEmpty())
                 .map(store -> store.id().name())
                 .toList();
         if (!stores.isEmpty()) {
