@@ -16,7 +16,10 @@ public final class HeaderBlock {
 
     private final byte[] bytes;
 
-    private HeaderBlock(byte[] bytes) {
+    final String[] fields;
+
+    private HeaderBlock(byte[] bytes, String[] fields) {
+        this.fields = fields;
         this.bytes = bytes;
     }
 
@@ -32,7 +35,7 @@ public final class HeaderBlock {
                 write(out, fields[i + 1]);
             }
         }
-        return new HeaderBlock(out.toByteArray());
+        return new HeaderBlock(out.toByteArray(), fields);
     }
 
     private static void write(ByteArrayOutputStream out, String text) {
