@@ -106,7 +106,7 @@ class FollowerReadsTest extends SimClusterTest {
         List<String> told = new ArrayList<>();
 
         barrier(told);
-        cluster.world.runFor(90 * MS);
+        cluster.world.runFor(490 * MS);
         assertThat(told).isEmpty();
         cluster.world.runFor(50 * MS);
         assertThat(told).containsExactly("failed");

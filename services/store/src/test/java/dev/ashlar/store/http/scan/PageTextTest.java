@@ -35,4 +35,20 @@ class PageTextTest {
         assertThat(all.toString()).isEqualTo(expected.toString());
         assertThat(length).isEqualTo(all.length());
     }
+
+    @Test
+    void manyShortItemsNeverMakeALongBuilder() {
+        PageText page = new PageText();
+        for (int i = 0; i < 20_000; i++) {
+            page.text().append("😀:");
+            page.value(new byte[3]);
+        }
+
+        assertThat(page.text().capacity()).isLessThan(64 << 10);
+        Buffer all = Buffer.buffer();
+        for (page.end(); page.hasNext(); ) {
+            all.appendBuffer(page.next());
+        }
+        assertThat(all.toString()).isEqualTo("😀:AAAA".repeat(20_000));
+    }
 }
