@@ -47,6 +47,8 @@ public final class LargeData implements Callable<Integer> {
     private static final int KEY_BYTES = 24;
     private static final int STOP_SECONDS_MAX = 30;
     private static final Duration LIMIT = Duration.ofHours(1);
+    private static final Duration IDLE_SAMPLE = Duration.ofSeconds(5);
+    private static final double IDLE_CORES = 0.25;
 
     @Option(names = "--gib", split = ",", defaultValue = "1,10", description = "sizes of the values")
     List<Integer> gib;
@@ -65,6 +67,9 @@ public final class LargeData implements Callable<Integer> {
 
     @Option(names = "--compact-every", defaultValue = "300", description = "seconds")
     int periodSeconds;
+
+    @Option(names = "--restore-mib-max", description = "larger sizes skip the restore, which takes the most time")
+    Optional<Integer> restoreMibMax;
 
     @Option(names = "--cgroup", description = "writable cgroup in which the stores get the manifests' memory limit")
     Optional<Path> cgroup;
@@ -109,6 +114,7 @@ public final class LargeData implements Callable<Integer> {
         peakBytes = 0;
         try (AshlarCluster cluster = AshlarCluster.start(all.beside("first", 0))) {
             time("load in random order", cluster, () -> generator.fill(cluster, cluster.etcdMembers()));
+            awaitIdle(cluster);
             update(cluster, new Updates(cluster, generator, perSecond, periodSeconds), backup);
             time("list all keys", cluster, () -> checkCount(cluster, keys));
             cluster.stores().get(0).stop(STOP_SECONDS_MAX);
@@ -118,13 +124,32 @@ public final class LargeData implements Callable<Integer> {
             time("rebuild a lost disk", cluster, () -> rebuild(cluster));
         }
         WorkDirectory.delete(all.dir().resolve("first"));
-        try (AshlarCluster cluster = AshlarCluster.start(all.beside("second", 0))) {
-            time("restore", cluster, () -> await(command(cluster, "restore", backup), "restore"));
-            checkCount(cluster, keys);
+        if (restoreMibMax.filter(max -> (long) keys * valueBytes > (long) max << 20).isPresent()) {
+            add("restore, s", "–");
+        } else {
+            try (AshlarCluster cluster = AshlarCluster.start(all.beside("second", 0))) {
+                time("restore", cluster, () -> await(command(cluster, "restore", backup), "restore"));
+                checkCount(cluster, keys);
+            }
+            WorkDirectory.delete(all.dir().resolve("second"));
         }
-        WorkDirectory.delete(all.dir().resolve("second"));
         Files.delete(backup);
         add("peak memory of a store, MiB", Numbers.mib(peakBytes));
+    }
+
+    /** RocksDB goes on compacting after the load, which would raise the p99 that the other phases are compared with. */
+    private static void awaitIdle(AshlarCluster cluster) throws InterruptedException {
+        List<Long> pids = cluster.stores().stream().map(LocalProcess::pid).toList();
+        long endNanos = System.nanoTime() + LIMIT.toNanos();
+        while (System.nanoTime() - endNanos < 0) {
+            ProcessStat.Sample before = ProcessStat.sample(pids);
+            Thread.sleep(IDLE_SAMPLE);
+            if (ProcessStat.sample(pids).since(before).cpuSeconds() < IDLE_CORES * IDLE_SAMPLE.toSeconds()) {
+                return;
+            }
+            Scene.say("waiting for the stores to become idle");
+        }
+        throw new IllegalStateException("the stores were still busy " + LIMIT.toMinutes() + " minutes after the load");
     }
 
     private void update(AshlarCluster cluster, Updates updates, Path file) throws IOException, InterruptedException {
