@@ -16,10 +16,7 @@ public final class HeaderBlock {
 
     private final byte[] bytes;
 
-    final String[] fields;
-
-    private HeaderBlock(byte[] bytes, String[] fields) {
-        this.fields = fields;
+    private HeaderBlock(byte[] bytes) {
         this.bytes = bytes;
     }
 
@@ -35,7 +32,7 @@ public final class HeaderBlock {
                 write(out, fields[i + 1]);
             }
         }
-        return new HeaderBlock(out.toByteArray(), fields);
+        return new HeaderBlock(out.toByteArray());
     }
 
     private static void write(ByteArrayOutputStream out, String text) {

@@ -19,14 +19,14 @@ import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Resource;
 
 /** A request of HTTP/1.1. */
-class Http1Exchange implements Exchange {
+final class Http1Exchange implements Exchange {
     /** A long response is written in slices, since only the end of a write shows that the client still reads. */
     private static final int SLICE_BYTES = 128 << 10;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Channel channel;
-    final Inbox inbox;
+    private final Inbox inbox;
     private final Unsent memory;
     private final Promise<Void> gone = Promise.promise();
     private Account account;
@@ -120,7 +120,7 @@ class Http1Exchange implements Exchange {
         inbox.clear();
     }
 
-    boolean isOver() {
+    private boolean isOver() {
         return response.closed() || response.ended();
     }
 

@@ -15,7 +15,7 @@ import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Resource;
 
 /** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
-public final class Http2Stream implements GrpcStream {
+public final class Http2Stream implements Exchange {
     /** Unsent bytes from which the client has too much to read: of this stream, or of its whole connection. */
     private static final int FULL_BYTES = 64 << 10;
 
@@ -139,7 +139,6 @@ public final class Http2Stream implements GrpcStream {
      * Has the body handed to a reader whenever more of it has come, and at its end. The reader takes what it can use.
      * The client gets new credit only for bytes that were taken, so a reader that pauses calls this method again to resume.
      */
-    @Override
     public void read(Consumer<Inbox> taker) {
         reader = taker;
         if (!isEnded && (inbox.size() > 0 || inbox.isComplete())) {
@@ -220,7 +219,6 @@ public final class Http2Stream implements GrpcStream {
         begin(HeaderBlock.of(":status", "200", "content-type", contentType));
     }
 
-    @Override
     public void begin(HeaderBlock head) {
         if (!isEnded) {
             frames.headers(id, head, false);
@@ -326,7 +324,6 @@ public final class Http2Stream implements GrpcStream {
     }
 
     /** Ends the answer with trailers, or with its only headers when it has not begun. */
-    @Override
     public void end(HeaderBlock last) {
         if (!isEnded) {
             trailers = Optional.of(last);

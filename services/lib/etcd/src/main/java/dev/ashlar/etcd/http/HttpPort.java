@@ -52,14 +52,6 @@ public final class HttpPort {
 
     /** Begins to listen. */
     public Future<Void> open(Vertx vertx) {
-        if (Boolean.getBoolean("x.vertx")) {
-            options.setHttp2ClearTextEnabled(true).setHttp2ConnectionWindowSize(1 << 24);
-            options.getInitialSettings().setMaxConcurrentStreams(10_000).setInitialWindowSize(1 << 22);
-            return vertx.createHttpServer(options)
-                    .requestHandler(request -> handler.accept(new VertxStream(request, budget.anonymous())))
-                    .listen()
-                    .mapEmpty();
-        }
         return vertx.createHttpServer(options)
                 .connectionHandler(connection -> {
                     ConnectionBase base = (ConnectionBase) connection;

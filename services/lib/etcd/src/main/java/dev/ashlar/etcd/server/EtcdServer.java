@@ -21,7 +21,7 @@ import dev.ashlar.etcd.call.Backends;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.http.GrpcStream;
+import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.HttpPort;
 
 /**
@@ -118,7 +118,7 @@ public final class EtcdServer {
 
         private void handle(Exchange request) {
             if (GrpcCodec.isFor(request)) {
-                call(request, new GrpcCodec((GrpcStream) request));
+                call(request, new GrpcCodec((Http2Stream) request));
                 return;
             }
             Optional<Method> method = Method.at(request.path());

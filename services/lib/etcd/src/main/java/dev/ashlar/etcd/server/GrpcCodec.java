@@ -18,8 +18,8 @@ import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.feed.EventBatch;
 import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.http.GrpcStream;
 import dev.ashlar.etcd.http.HeaderBlock;
+import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.Inbox;
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.mvcc.EtcdError;
@@ -45,18 +45,18 @@ final class GrpcCodec implements Codec {
     private static final HeaderBlock HEAD = HeaderBlock.of(":status", "200", "content-type", TYPE);
     private static final HeaderBlock OK = HeaderBlock.of("grpc-status", "0");
 
-    private final GrpcStream stream;
+    private final Http2Stream stream;
     private Method method;
     private boolean hasAllRequests;
     private boolean hasBegun;
 
-    GrpcCodec(GrpcStream stream) {
+    GrpcCodec(Http2Stream stream) {
         this.stream = stream;
     }
 
     /** Whether a request is meant as gRPC, or as one of its relatives that {@link #method} refuses. */
     static boolean isFor(Exchange request) {
-        return request instanceof GrpcStream && request.header("content-type").startsWith(TYPE);
+        return request instanceof Http2Stream && request.header("content-type").startsWith(TYPE);
     }
 
     @Override

@@ -40,8 +40,6 @@ final class FollowerReads {
     private static final long STATE_NANOS = 20_000_000;
     private static final long PAUSE_NANOS = 1_000_000_000;
 
-    private final long answerNanos = Long.getLong("x.answer", ANSWER_NANOS);
-    private final long stateNanos = Long.getLong("x.state", STATE_NANOS);
     private final Engine engine;
     private final RaftReplica group;
     private final GroupPort port;
@@ -102,7 +100,7 @@ final class FollowerReads {
             return;
         }
         long now = engine.now();
-        round = Optional.of(new Round(waiting, now, 0, now + answerNanos));
+        round = Optional.of(new Round(waiting, now, 0, now + ANSWER_NANOS));
         waiting = new ArrayList<>();
         port.send(leader, new ReadIndex.Question(group.id(), group.node().getLocalEndpoint(), raft.term(), now));
         watch();
@@ -148,7 +146,7 @@ final class FollowerReads {
             return;
         }
         Round asked = round.get();
-        round = Optional.of(new Round(asked.reads, asked.askedNanos, answer.index(), engine.now() + stateNanos));
+        round = Optional.of(new Round(asked.reads, asked.askedNanos, answer.index(), engine.now() + STATE_NANOS));
         port.execute(new CommitUpTo(group.node(), answer.index(), answer.term()));
     }
 

@@ -118,10 +118,7 @@ public final class Certificates implements AutoCloseable {
     /** Gives the server of the API the certificate and the authorities; its other options stay. */
     public void serveApi(HttpServerOptions options) {
         // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
-        showing(options).setSslEngineOptions(engine().setUseWorkerThread(!Boolean.getBoolean("x.inline")));
-        if (Boolean.getBoolean("x.aes128")) {
-            options.addEnabledCipherSuite("TLS_AES_128_GCM_SHA256");
-        }
+        showing(options).setSslEngineOptions(engine().setUseWorkerThread(true));
     }
 
     /**
@@ -163,7 +160,7 @@ public final class Certificates implements AutoCloseable {
 
     /** Without the pool, each record that is sent allocates 16 KiB of heap. */
     private static JdkSSLEngineOptions engine() {
-        return new JdkSSLEngineOptions().setPooledHeapBuffers(!Boolean.getBoolean("x.unpooled"));
+        return new JdkSSLEngineOptions().setPooledHeapBuffers(true);
     }
 
     private TCPSSLOptions showing(TCPSSLOptions options) {
