@@ -17,6 +17,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.SSLEngineOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.spi.tls.DefaultSslContextFactory;
 import io.vertx.core.spi.tls.SslContextFactory;
@@ -43,10 +44,7 @@ public final class HttpPort {
                 .setHttp2ClearTextEnabled(false)
                 .setHandle100ContinueAutomatically(true)
                 .setUseAlpn(false)
-                .setSslEngineOptions(new BothProtocols(
-                        options.getSslEngineOptions() instanceof JdkSSLEngineOptions given
-                                ? given
-                                : new JdkSSLEngineOptions()));
+                .setSslEngineOptions(new BothProtocols(options.getSslEngineOptions()));
         this.handler = handler;
     }
 
@@ -107,9 +105,9 @@ public final class HttpPort {
 
     /** TLS that offers HTTP/2 by ALPN, as gRPC demands, although Vert.x is told not to use it. */
     private static final class BothProtocols extends JdkSSLEngineOptions {
-        BothProtocols(JdkSSLEngineOptions given) {
-            setPooledHeapBuffers(given.isPooledHeapBuffers());
-            setUseWorkerThread(given.getUseWorkerThread());
+        /** @param given null without TLS */
+        BothProtocols(SSLEngineOptions given) {
+            setUseWorkerThread(given != null && given.getUseWorkerThread());
         }
 
         @Override

@@ -118,7 +118,7 @@ public final class Certificates implements AutoCloseable {
     /** Gives the server of the API the certificate and the authorities; its other options stay. */
     public void serveApi(HttpServerOptions options) {
         // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
-        showing(options).setSslEngineOptions(engine().setUseWorkerThread(true));
+        showing(options).setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true));
     }
 
     /**
@@ -151,16 +151,10 @@ public final class Certificates implements AutoCloseable {
     private <T extends TCPSSLOptions> T between(T options) {
         showing(options)
                 .setSsl(true)
-                .setSslEngineOptions(engine())
                 .setEnabledSecureTransportProtocols(PROTOCOLS)
                 .setSslHandshakeTimeout(HANDSHAKE_MS)
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
         return options;
-    }
-
-    /** Without the pool, each record that is sent allocates 16 KiB of heap. */
-    private static JdkSSLEngineOptions engine() {
-        return new JdkSSLEngineOptions().setPooledHeapBuffers(true);
     }
 
     private TCPSSLOptions showing(TCPSSLOptions options) {
