@@ -124,7 +124,9 @@ public final class LargeData implements Callable<Integer> {
             time("rebuild a lost disk", cluster, () -> rebuild(cluster));
         }
         WorkDirectory.delete(all.dir().resolve("first"));
-        if (restoreMibMax.filter(max -> (long) keys * valueBytes > (long) max << 20).isPresent()) {
+        if (restoreMibMax
+                .filter(max -> (long) keys * valueBytes > (long) max << 20)
+                .isPresent()) {
             add("restore, s", "–");
         } else {
             try (AshlarCluster cluster = AshlarCluster.start(all.beside("second", 0))) {
