@@ -92,6 +92,7 @@ public final class Control {
         this.repairAfterMs = repairAfterMs;
         this.monotonicMs = monotonicMs;
         this.wallMs = wallMs;
+        this.tickedMs = monotonicMs.getAsLong();
     }
 
     /**

@@ -52,8 +52,10 @@ public final class FinalizeChecks {
      */
     static void requireReports(ClusterState state, Observed observed) {
         List<String> stores = state.presentStores().stream()
-                .filter(store -> store.presence() == Presence.UP
-                        && observed.store(store.id()).isEmpty())
+                .filter(store -> store.presence() == Presence.UP)
+                .filter(store -> observed.store(store.id())
+                        .filter(seen -> seen.incarnation() == store.incarnation())
+                        .isEmpty())
                 .map(store -> store.id().name())
                 .toList();
         if (!stores.isEmpty()) {
