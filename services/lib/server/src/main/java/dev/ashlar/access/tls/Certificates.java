@@ -115,7 +115,7 @@ public final class Certificates implements AutoCloseable {
         return between(options).setClientAuth(ClientAuth.REQUIRED);
     }
 
-    /** Gives the server of the API the certificate and the authorities; its other options stay. */
+    /** Gives the server of the API the certificate and the CAs, and has it run handshakes in Vert.x's internal pool. */
     public void serveApi(HttpServerOptions options) {
         // A handshake takes over a millisecond. After a failover, thousands would hold up Raft on the event loop.
         showing(options).setSslEngineOptions(new JdkSSLEngineOptions().setUseWorkerThread(true));

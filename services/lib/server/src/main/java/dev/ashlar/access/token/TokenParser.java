@@ -93,6 +93,7 @@ final class TokenParser {
                             : read)
                     .add(grant);
         }
+        keyspaces.replaceAll((_, own) -> List.copyOf(own));
         return new Token(name, List.copyOf(read), Map.copyOf(keyspaces));
     }
 
