@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.X509Certificate;
 
+import io.vertx.core.http.HttpServerOptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,18 @@ class PemTest {
         make(directory, "1");
 
         assertThat(Pem.read(directory).trust().getAcceptedIssuers()).hasSize(2);
+    }
+
+    @Test
+    void theApiRunsHandshakesOffTheEventLoop() {
+        HttpServerOptions options = new HttpServerOptions();
+
+        try (Certificates certificates = Certificates.open(directory)) {
+            certificates.serveApi(options);
+        }
+
+        assertThat(new HttpServerOptions(options).getSslEngineOptions().getUseWorkerThread())
+                .isTrue();
     }
 
     /** Files that are being replaced one after the other do not fit for a moment. */
