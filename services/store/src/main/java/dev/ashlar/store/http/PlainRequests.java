@@ -11,13 +11,11 @@ import jakarta.inject.Singleton;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.net.impl.VertxHandler;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 import dev.ashlar.access.answer.CacheHeaders;
-import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.load.ConnectionMemory;
@@ -33,16 +31,8 @@ import dev.ashlar.store.api.RequestMetrics;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.forward.Deadlines;
-import dev.ashlar.store.forward.Failure;
-import dev.ashlar.store.forward.LeaderClient;
 import dev.ashlar.store.forward.RequestDeadlines;
-import dev.ashlar.store.forward.Result;
-import dev.ashlar.store.forward.command.CommandCall;
-import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.kv.command.KeyspaceRef;
-import dev.ashlar.store.kv.command.KvCommand;
-import dev.ashlar.store.kv.command.KvResult;
-import dev.ashlar.store.kv.row.ContentTypes;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
@@ -50,12 +40,11 @@ import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * The fast path of the most frequent requests, for the {@link Shortcut}: a linearizable read of a key without a ttl from the
- * local replica, and a put on any store, both without parameters and conditions.
+ * The fast path for the {@link Shortcut}: a linearizable read of a key without a ttl from the local replica, without parameters
+ * and conditions.
  *
- * <p>Success is answered with the bytes that {@link Reads} and {@link Writes} would send. Whatever is invalid, refused or
- * missing is given back, so these errors have one source. A put for which the {@link LeaderClient} has failed is not
- * given back: it has used up its time, and may have been applied. On event loops.
+ * <p>Success is answered with the bytes that {@link Reads} would send. Whatever is invalid, refused or missing is given back, so
+ * these errors have one source. On event loops.
  */
 @Singleton
 class PlainRequests implements Shortcut.Taker {
@@ -66,11 +55,8 @@ class PlainRequests implements Shortcut.Taker {
     private final ConcurrencyLimit limit;
     private final ConnectionDrain drain;
     private final RequestDeadlines deadlines;
-    private final LeaderClient leader;
-    private final CommandProtocol commands;
     private final RequestMetrics metrics;
     private final Counter answered;
-    private final int valueBytesMax;
     private final Account account;
 
     @Inject
@@ -81,11 +67,8 @@ class PlainRequests implements Shortcut.Taker {
             AccessRoute access,
             ConnectionDrain drain,
             RequestDeadlines deadlines,
-            LeaderClient leader,
-            CommandProtocol commands,
             RequestMetrics metrics,
             MeterRegistry registry,
-            StoreConfig config,
             StoreMemory memory) {
         this.account = memory.budget().defaultAccount();
         this.answered = Counter.builder("ashlar_plain_requests")
@@ -98,10 +81,7 @@ class PlainRequests implements Shortcut.Taker {
         this.limit = access.limit();
         this.drain = drain;
         this.deadlines = deadlines;
-        this.leader = leader;
-        this.commands = commands;
         this.metrics = metrics;
-        this.valueBytesMax = config.valueBytesMax();
     }
 
     void register(@Observes Router router, @ConfigProperty(name = "quarkus.http.port") int port, StoreConfig config) {
@@ -119,130 +99,50 @@ class PlainRequests implements Shortcut.Taker {
 
     @Override
     public boolean wants(RequestHead head) {
-        return (isPut(head) ? head.bodyBytes() <= valueBytesMax : head.method().equals("GET") && head.bodyBytes() == 0)
+        return head.method().equals("GET")
                 && head.target().startsWith(KvRoute.PREFIX)
                 && head.target().indexOf('?') < 0
                 && head.target().indexOf('#') < 0;
     }
 
-    private static boolean isPut(RequestHead head) {
-        return head.method().equals("PUT");
-    }
-
     @Override
-    public void take(Channel channel, RequestHead head, byte[] body, Shortcut.Reply reply) {
-        Optional<Request> admitted;
+    public void take(Channel channel, RequestHead head, Shortcut.Reply reply) {
+        Optional<Get> admitted;
         try {
-            admitted = admit(channel, head, body, reply);
+            admitted = admit(channel, head, reply);
         } catch (ApiException invalid) {
             admitted = Optional.empty();
         }
-        admitted.ifPresentOrElse(Request::run, reply::giveBack);
+        admitted.ifPresentOrElse(Get::run, reply::giveBack);
     }
 
-    private Optional<Request> admit(Channel channel, RequestHead head, byte[] body, Shortcut.Reply reply) {
+    private Optional<Get> admit(Channel channel, RequestHead head, Shortcut.Reply reply) {
         String key = KvRoute.key(head.target());
         int shards = map.shards();
-        if (shards == 0) {
-            return Optional.empty();
-        }
-        int shard = ShardHash.shardOf(key, shards);
-        Replica replica = replicas.of(shard);
-        boolean isPut = isPut(head);
-        if (!(isPut || (replica != null && (replica.leads() || replica.mayAnswerReads())))
-                || drain.asked()
-                || !access.passesAgain(
-                        channel, head.authorization(), isPut ? new Permission.Write(key) : new Permission.Read(key))) {
-            return Optional.empty();
-        }
-        Request request = isPut
-                ? new Put(
-                        channel,
-                        reply,
-                        shard,
-                        new KvCommand.Put(
-                                key,
-                                body,
-                                head.contentType().orElse(ContentTypes.DEFAULT),
-                                Conditions.NONE.precondition(),
-                                0))
-                : new Get(channel, reply, replica, key);
-        return limit.tryBegin(false) ? Optional.of(request) : Optional.empty();
+        Replica replica = shards == 0 ? null : replicas.of(ShardHash.shardOf(key, shards));
+        boolean isAdmitted = replica != null
+                && (replica.leads() || replica.mayAnswerReads())
+                && !drain.asked()
+                && access.passesAgain(channel, head.authorization(), new Permission.Read(key))
+                && limit.tryBegin(false);
+        return isAdmitted ? Optional.of(new Get(channel, reply, replica, key)) : Optional.empty();
     }
 
-    /** A request that has a place within the concurrency limit, on its way to exactly one outcome. */
-    private abstract class Request {
-        final Channel channel;
-        final int shard;
-        final long beganNanos = System.nanoTime();
+    /** A read that has a place within the concurrency limit, on its way to exactly one outcome. */
+    private final class Get {
+        private final Channel channel;
         private final Shortcut.Reply reply;
-
-        Request(Channel channel, Shortcut.Reply reply, int shard) {
-            this.channel = channel;
-            this.reply = reply;
-            this.shard = shard;
-        }
-
-        abstract void run();
-
-        /** Runs a step at once in the Vert.x context of the connection, which timers and callbacks need. */
-        final void inContext(Runnable step) {
-            channel.pipeline()
-                    .get(VertxHandler.class)
-                    .getConnection()
-                    .getContext()
-                    .dispatch(step);
-        }
-
-        private long end() {
-            long nowNanos = System.nanoTime();
-            limit.ended(nowNanos - beganNanos, nowNanos);
-            return nowNanos - beganNanos;
-        }
-
-        final void giveBack() {
-            end();
-            reply.giveBack();
-        }
-
-        final StringBuilder head(int status) {
-            StringBuilder head = new StringBuilder(384)
-                    .append("HTTP/1.1 ")
-                    .append(status)
-                    .append(' ')
-                    .append(HttpResponseStatus.valueOf(status).reasonPhrase());
-            return head.append(CacheHeaders.lines())
-                    .append("\r\nAshlar-Shard: ")
-                    .append(shard);
-        }
-
-        final StringBuilder served(int status, String store, long revision) {
-            return head(status)
-                    .append("\r\nAshlar-Served-By: ")
-                    .append(store)
-                    .append("\r\nAshlar-Revision: ")
-                    .append(revision);
-        }
-
-        final void answer(RequestMetrics.Kind kind, int status, StringBuilder head, byte[] body) {
-            answered.increment();
-            metrics.answered(kind, status, end(), true);
-            head.append("\r\ncontent-length: ").append(body.length).append("\r\n\r\n");
-            reply.answer(head.toString().getBytes(StandardCharsets.ISO_8859_1), body);
-        }
-    }
-
-    private final class Get extends Request {
         private final Replica replica;
         private final String key;
+        private final long beganNanos = System.nanoTime();
 
         Get(Channel channel, Shortcut.Reply reply, Replica replica, String key) {
-            super(channel, reply, replica.shard());
+            this.channel = channel;
+            this.reply = reply;
             this.replica = replica;
             this.key = key;
         }
 
-        @Override
         void run() {
             if (replica.group().leaseValid(KeyspaceRef.KEY_TABLE.tenant())) {
                 read();
@@ -297,57 +197,42 @@ class PlainRequests implements Shortcut.Taker {
         }
 
         private void answer(Item item) {
-            StringBuilder head = served(200, membership.name(), replica.kv().revision())
+            StringBuilder head = new StringBuilder(384)
+                    .append("HTTP/1.1 200 OK")
+                    .append(CacheHeaders.lines())
+                    .append("\r\nAshlar-Shard: ")
+                    .append(replica.shard())
+                    .append("\r\nAshlar-Served-By: ")
+                    .append(membership.name())
+                    .append("\r\nAshlar-Revision: ")
+                    .append(replica.kv().revision())
                     .append("\r\nAshlar-Consistency: linearizable\r\netag: ")
                     .append(Writes.etag(item.revision()));
             Headers.valueType(head, item.contentType());
-            answer(RequestMetrics.Kind.GET, 200, head, item.value());
-        }
-    }
-
-    private final class Put extends Request {
-        private final KvCommand.Put put;
-
-        Put(Channel channel, Shortcut.Reply reply, int shard, KvCommand.Put put) {
-            super(channel, reply, shard);
-            this.put = put;
+            head.append("\r\ncontent-length: ").append(item.value().length).append("\r\n\r\n");
+            answered.increment();
+            metrics.answered(RequestMetrics.Kind.GET, 200, end(), true);
+            reply.answer(head.toString().getBytes(StandardCharsets.ISO_8859_1), item.value());
         }
 
-        @Override
-        void run() {
-            inContext(() -> leader.send(commands, shard, CommandCall.of(put), () -> !channel.isActive())
-                    .onSuccess(this::respond));
+        private void giveBack() {
+            end();
+            reply.giveBack();
         }
 
-        private void respond(Result<KvResult> result) {
-            switch (result) {
-                case Result.Served<KvResult>(KvResult.Written written, String store) -> respond(written, store);
-                case Result.Served<KvResult> _ -> giveBack();
-                case Result.Failed<KvResult>(Failure failure) -> respond(failure.httpError());
-            }
+        private long end() {
+            long nowNanos = System.nanoTime();
+            limit.ended(nowNanos - beganNanos, nowNanos);
+            return nowNanos - beganNanos;
         }
 
-        private void respond(KvResult.Written written, String store) {
-            int status = written.created() ? 201 : 200;
-            StringBuilder head = served(status, store, written.revision())
-                    .append("\r\netag: ")
-                    .append(Writes.etag(written.revision()))
-                    .append("\r\ncontent-type: application/json");
-            answer(RequestMetrics.Kind.PUT, status, head, JsonText.written(put.key(), written.revision(), shard));
-        }
-
-        private void respond(ApiException problem) {
-            int status = problem.code().status();
-            StringBuilder head = head(status).append("\r\ncontent-type: ").append(ProblemAnswer.MEDIA_TYPE);
-            long retryAfterS = ProblemAnswer.retryAfterS(problem);
-            if (retryAfterS >= 0) {
-                head.append("\r\nretry-after: ").append(retryAfterS);
-            }
-            answer(
-                    RequestMetrics.Kind.PUT,
-                    status,
-                    head,
-                    ProblemAnswer.body(problem.code(), problem.getMessage()).getBytes(StandardCharsets.UTF_8));
+        /** Runs a step at once in the Vert.x context of the connection, which timers need. */
+        private void inContext(Runnable step) {
+            channel.pipeline()
+                    .get(VertxHandler.class)
+                    .getConnection()
+                    .getContext()
+                    .dispatch(step);
         }
     }
 }

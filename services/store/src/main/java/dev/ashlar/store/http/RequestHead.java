@@ -10,7 +10,6 @@ import java.util.Optional;
  *
  * @param bytes length of the head with its empty line
  * @param authorization value of that header; empty without it
- * @param contentType value of that header; empty without it
  * @param isPlain whether the request has one host, and no header that could change its meaning
  */
 record RequestHead(
@@ -19,19 +18,19 @@ record RequestHead(
         int bytes,
         int bodyBytes,
         Optional<String> authorization,
-        Optional<String> contentType,
         boolean isPlain) {
     static final int BYTES_MAX = 4 << 10;
 
     private static final String VERSION = " HTTP/1.1";
     private static final int LENGTH_DIGITS_MAX = 9;
 
-    /** Headers of clients, proxies and tracers that change no response. A name that ends with a hyphen is a prefix. */
+    /** Headers of clients, proxies and tracers that change no response to a get. A name that ends with a hyphen is a prefix. */
     private static final List<String> IGNORED = List.of(
             "user-agent",
             "accept",
             "accept-encoding",
             "accept-language",
+            "content-type",
             "forwarded",
             "via",
             "x-forwarded-",
@@ -70,7 +69,6 @@ record RequestHead(
         private int hosts;
         private int bodyBytes = -1;
         private Optional<String> authorization = Optional.empty();
-        private Optional<String> contentType = Optional.empty();
         private boolean isPlain = true;
 
         Parser(byte[] in, int length) {
@@ -125,7 +123,6 @@ record RequestHead(
                     bytes,
                     Math.max(0, bodyBytes),
                     authorization,
-                    contentType,
                     isPlain && hosts == 1));
         }
 
@@ -157,9 +154,6 @@ record RequestHead(
                 boolean isFirst = bodyBytes < 0;
                 bodyBytes = number(value, end);
                 return isFirst && bodyBytes >= 0;
-            } else if (is("content-type", from, colon)) {
-                isPlain &= contentType.isEmpty();
-                contentType = Optional.of(text(value, end));
             } else if (is("authorization", from, colon)) {
                 isPlain &= authorization.isEmpty();
                 authorization = Optional.of(text(value, end));

@@ -1,8 +1,5 @@
 package dev.ashlar.store.http;
 
-import java.util.Arrays;
-import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import io.netty.buffer.ByteBuf;
@@ -17,7 +14,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.timeout.IdleStateHandler;
 
 /**
- * Handler in front of a connection's HTTP decoder that offers plain requests to {@link PlainRequests}. Decoder, server and router
+ * Handler in front of a connection's HTTP decoder that offers plain requests without a body to {@link PlainRequests}. Decoder, server and router
  * cost more than a read itself (ADR 016).
  *
  * <ol>
@@ -30,11 +27,6 @@ import io.netty.handler.timeout.IdleStateHandler;
  * <p>Belongs to the event loop of its connection.
  */
 final class Shortcut extends ChannelInboundHandlerAdapter {
-    /** Limit for the body of an offered request. It is outside of the budget for values that are being received. */
-    static final int BODY_BYTES_MAX = 4 << 10;
-    /** Time for which a body may follow its head. The decoder gets a slower one, and the limits for that apply. */
-    static final long BODY_WAIT_MS = 20;
-
     /** Names of Vert.x's handlers. */
     private static final String DECODER = "httpDecoder";
 
@@ -43,11 +35,11 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
 
     /** Who may answer a request without the decoder. */
     interface Taker {
-        /** Whether to wait for the body of a request, and to {@link #take} it. */
+        /** Whether to {@link #take} a request. */
         boolean wants(RequestHead head);
 
         /** Calls one method of the reply exactly once, on the event loop: at once or later. */
-        void take(Channel channel, RequestHead head, byte[] body, Reply reply);
+        void take(Channel channel, RequestHead head, Reply reply);
     }
 
     /** Outcome of a request that was taken. */
@@ -66,7 +58,6 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     /** Bytes of the present request that are still to be handed to the decoder. */
     private long bodyLeft;
 
-    private Optional<Future<?>> bodyWait = Optional.empty();
     private boolean isTaken;
     private boolean isPaused;
     private boolean isAtDecoder;
@@ -134,9 +125,9 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         } else if (isAtDecoder || !context.channel().isWritable()) {
             leave();
         } else {
-            byte[] bytes = new byte[Math.min(unread.readableBytes(), RequestHead.BYTES_MAX + BODY_BYTES_MAX)];
+            byte[] bytes = new byte[Math.min(unread.readableBytes(), RequestHead.BYTES_MAX)];
             unread.getBytes(unread.readerIndex(), bytes);
-            RequestHead.Parsed parsed = RequestHead.parse(bytes, Math.min(bytes.length, RequestHead.BYTES_MAX));
+            RequestHead.Parsed parsed = RequestHead.parse(bytes, bytes.length);
             if (parsed instanceof RequestHead.Whole whole) {
                 request(whole.head(), bytes);
             } else if (parsed == RequestHead.NoHead.UNUSUAL) {
@@ -148,27 +139,17 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     private void request(RequestHead head, byte[] bytes) {
-        int length = head.bytes() + head.bodyBytes();
-        if (!head.isPlain() || head.bodyBytes() > BODY_BYTES_MAX || !taker.wants(head)) {
-            toDecoder(length);
-        } else if (unread.readableBytes() > length) {
+        if (!head.isPlain() || head.bodyBytes() > 0 || !taker.wants(head)) {
+            isAtDecoder = true;
+            bodyLeft = head.bytes() + head.bodyBytes();
+            pass();
+        } else if (unread.readableBytes() > head.bytes()) {
             leave();
-        } else if (unread.readableBytes() == length) {
-            endWait();
-            take(length).release();
+        } else {
+            take(head.bytes()).release();
             requestRead.run();
             isTaken = true;
-            taker.take(context.channel(), head, Arrays.copyOfRange(bytes, head.bytes(), length), new Taken(bytes));
-        } else if (bodyWait.isEmpty()) {
-            bodyWait = Optional.of(
-                    context.executor().schedule(() -> toDecoderLater(length), BODY_WAIT_MS, TimeUnit.MILLISECONDS));
-        }
-    }
-
-    private void endWait() {
-        if (bodyWait.isPresent()) {
-            bodyWait.get().cancel(false);
-            bodyWait = Optional.empty();
+            taker.take(context.channel(), head, new Taken(bytes));
         }
     }
 
@@ -181,19 +162,6 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         return all;
     }
 
-    private void toDecoder(int length) {
-        endWait();
-        isAtDecoder = true;
-        bodyLeft = length;
-        pass();
-    }
-
-    /** The same outside of a read: Vert.x sends its answers when a read is complete. */
-    private void toDecoderLater(int length) {
-        toDecoder(length);
-        context.fireChannelReadComplete();
-    }
-
     private void pass() {
         if (unread.readableBytes() > bodyLeft) {
             leave();
@@ -204,7 +172,6 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     }
 
     private void leave() {
-        endWait();
         hasLeft = true;
         ByteBuf rest = take(unread.readableBytes());
         context.pipeline().remove(this);
@@ -213,7 +180,6 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext own) {
-        endWait();
         hasLeft = true;
         take(unread.readableBytes()).release();
         own.fireChannelInactive();

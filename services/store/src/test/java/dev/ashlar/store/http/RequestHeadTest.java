@@ -43,7 +43,6 @@ class RequestHeadTest {
                         bytes.length,
                         12,
                         Optional.of("Bearer t"),
-                        Optional.of("text/plain"),
                         true)));
     }
 
@@ -58,7 +57,7 @@ class RequestHeadTest {
                 "Host: a|Origin: http://page.test|",
                 "Host: a|Ashlar-Forwarded: store-1|",
                 "Host: a|Authorization: a|Authorization: b|",
-                "Host: a|Content-Type: a|Content-Type: b|",
+                "Host: a|If-None-Match: *|",
             })
     void otherHeadersMayChangeTheMeaning(String headers) {
         RequestHead.Whole whole = (RequestHead.Whole) parse("GET / HTTP/1.1|" + headers + "|");
@@ -139,8 +138,6 @@ class RequestHeadTest {
         assertThat(request.uri()).isEqualTo(head.target());
         assertThat(request.headers().get("authorization"))
                 .isEqualTo(head.authorization().orElse(null));
-        assertThat(request.headers().get("content-type"))
-                .isEqualTo(head.contentType().orElse(null));
         request.release();
     }
 }

@@ -2,7 +2,6 @@ package dev.ashlar.store.http;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -22,17 +21,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The decoder is a handler that passes bytes on, so a test sees what it would get. */
 class ShortcutTest {
     private static final String HEAD = "PUT /wanted HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\n\r\n";
-    private static final String WANTED = HEAD + "body";
-    private static final String OTHER = WANTED.replace("wanted", "other");
+    private static final String WANTED = "GET /wanted HTTP/1.1\r\nHost: a\r\n\r\n";
+    private static final String OTHER = HEAD.replace("wanted", "other") + "body";
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final List<String> bodies = new ArrayList<>();
+    private final List<String> taken = new ArrayList<>();
     private Shortcut.Reply reply;
     private int requestsRead;
 
     @BeforeEach
     void connect() {
-        channel.freezeTime();
         channel.pipeline()
                 .addLast("first", new ChannelInboundHandlerAdapter())
                 .addLast("httpDecoder", new ChannelInboundHandlerAdapter())
@@ -44,8 +42,8 @@ class ShortcutTest {
             }
 
             @Override
-            public void take(Channel from, RequestHead head, byte[] body, Shortcut.Reply outcome) {
-                bodies.add(new String(body, US_ASCII));
+            public void take(Channel from, RequestHead head, Shortcut.Reply outcome) {
+                taken.add(head.target());
                 reply = outcome;
             }
         };
@@ -82,11 +80,9 @@ class ShortcutTest {
         WANTED.chars().forEach(one -> send(Character.toString(one)));
         answer();
 
-        assertThat(bodies).containsExactly("body");
+        assertThat(taken).containsExactly("/wanted");
         assertThat(requestsRead).isOne();
         assertThat(channel.<ByteBuf>readOutbound().toString(US_ASCII)).isEqualTo("head body");
-        channel.advanceTimeBy(1, TimeUnit.MINUTES);
-        channel.runPendingTasks();
         assertThat(decoded()).isEmpty();
     }
 
@@ -100,7 +96,7 @@ class ShortcutTest {
         send(WANTED);
 
         assertThat(decoded()).isEqualTo(OTHER + WANTED);
-        assertThat(bodies).hasSize(2);
+        assertThat(taken).hasSize(2);
     }
 
     @Test
@@ -112,21 +108,19 @@ class ShortcutTest {
         send(WANTED);
 
         assertThat(decoded()).isEqualTo(head + WANTED);
-        assertThat(bodies).isEmpty();
+        assertThat(taken).isEmpty();
         assertThat(hasLeft()).isFalse();
     }
 
     @Test
-    void aSlowBodyGoesToTheDecoder() {
+    void aRequestWithABodyGoesToTheDecoderAsItArrives() {
         send(HEAD + "bo");
-        assertThat(decoded()).isEmpty();
+        assertThat(decoded()).isEqualTo(HEAD + "bo");
 
-        channel.advanceTimeBy(Shortcut.BODY_WAIT_MS, TimeUnit.MILLISECONDS);
-        channel.runPendingTasks();
         send("dy");
 
-        assertThat(decoded()).isEqualTo(WANTED);
-        assertThat(bodies).isEmpty();
+        assertThat(decoded()).isEqualTo("dy");
+        assertThat(taken).isEmpty();
     }
 
     @Test
@@ -166,7 +160,7 @@ class ShortcutTest {
         send(WANTED + WANTED);
 
         assertThat(decoded()).isEqualTo(WANTED + WANTED);
-        assertThat(bodies).isEmpty();
+        assertThat(taken).isEmpty();
     }
 
     @Test

@@ -123,7 +123,7 @@ class PlainRequestsTest {
                         .isEqualTo("{\"key\":\"" + key + "\",\"revision\":" + revision + ",\"shard\":0}\n");
                 assertThat(plain.headers().get("etag")).containsExactly('"' + revision + '"');
             }
-            assertThat(plain(store)).isEqualTo(before + 2);
+            assertThat(plain(store)).as("puts take the router").isEqualTo(before);
         }
     }
 
@@ -132,7 +132,6 @@ class PlainRequestsTest {
         ServerProcess leader = cluster.leaderOf("lonely");
         List<ServerProcess> others =
                 cluster.stores().stream().filter(store -> store != leader).toList();
-        long before = plain(leader);
         others.forEach(ServerProcess::freeze);
 
         Seen answer = send(request(leader, "lonely").PUT(BodyPublishers.noBody()));
@@ -141,7 +140,6 @@ class PlainRequestsTest {
         assertThat(answer.status()).isEqualTo(504);
         assertThat(answer.headers().get("content-type")).containsExactly("application/problem+json");
         assertThat(answer.body()).contains("the outcome is unknown", "Read the key before writing again");
-        assertThat(plain(leader)).isEqualTo(before + 1);
         cluster.awaitLeaders();
         cluster.awaitReplicasAgree();
     }

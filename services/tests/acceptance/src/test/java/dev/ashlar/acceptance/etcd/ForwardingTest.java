@@ -105,17 +105,15 @@ class ForwardingTest {
     }
 
     @Test
-    void concurrentPutsShareMessagesOnTheFastPath() {
+    void concurrentPutsShareMessages() {
         List<ServerProcess> asked = List.of(follower());
         String url = asked.getFirst().ports().url() + "/v1/kv/shared/";
         long messages = cluster.metric(asked, MESSAGES);
-        long plain = cluster.metric(asked, "ashlar_plain_requests_total");
 
         List<HttpResponse<String>> responses = atOnce(i -> begin(url + i, "PUT", "value " + i));
 
         assertThat(responses).allMatch(response -> response.statusCode() == 201);
         assertThat(cluster.metric(asked, MESSAGES) - messages).isBetween(1L, CLIENTS - 1L);
-        assertThat(cluster.metric(asked, "ashlar_plain_requests_total")).isGreaterThan(plain);
         for (int i = 0; i < CLIENTS; i++) {
             HttpResponse<String> read = send(leader(), "GET", "/v1/kv/shared/" + i, "");
             assertThat(read.body()).isEqualTo("value " + i);
