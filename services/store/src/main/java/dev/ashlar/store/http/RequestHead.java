@@ -13,12 +13,7 @@ import java.util.Optional;
  * @param isPlain whether the request has one host, and no header that could change its meaning
  */
 record RequestHead(
-        String method,
-        String target,
-        int bytes,
-        int bodyBytes,
-        Optional<String> authorization,
-        boolean isPlain) {
+        String method, String target, int bytes, int bodyBytes, Optional<String> authorization, boolean isPlain) {
     static final int BYTES_MAX = 4 << 10;
 
     private static final String VERSION = " HTTP/1.1";

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -36,6 +38,7 @@ public class ExpiryLoop {
 
     private final Replicas replicas;
     private final KeyspaceRound keyspaces;
+    private final CleaningPace pace = new CleaningPace();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("expiry").factory());
 
@@ -61,10 +64,24 @@ public class ExpiryLoop {
             // Every shard gets a turn in each round, so a shard with very many due keys does not delay the others.
             for (Replica replica : replicas.all()) {
                 more |= proposeDue(replica);
-                more |= proposeCleaning(replica);
+                more |= paced(() -> proposeCleaning(replica));
             }
-            more |= keyspaces.proposeDue();
+            more |= paced(keyspaces::proposeDue);
         }
+    }
+
+    /** Runs a step that may clean, and leaves the log to clients afterwards. Returns the step's result. */
+    private boolean paced(BooleanSupplier step) {
+        long beganNanos = System.nanoTime();
+        boolean more = step.getAsBoolean();
+        Replica replica = replicas.of(Replicas.KEYSPACES);
+        if (more && replica != null) {
+            LockSupport.parkNanos(pace.pauseNanos(
+                    replica.kv().keyspaces().all(),
+                    replica.group().status().commitIndex(),
+                    System.nanoTime() - beganNanos));
+        }
+        return more;
     }
 
     /**
