@@ -33,8 +33,10 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.Connections;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.audit.AuditLog;
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
+import dev.ashlar.store.replica.Pace;
 
 /**
  * {@code GET /v1/backup}, and {@code GET /internal/v1/shards/{id}/backup} for other stores.
@@ -57,6 +59,7 @@ public class BackupRoute {
     private final ShardSections sections;
     private final AuditLog audit;
     private final String version;
+    private final long bytesPerSecond;
     private final Semaphore backups = new Semaphore(Limits.BACKUPS_MAX);
     private final Semaphore asked = new Semaphore(SECTIONS_MAX);
     private final ExecutorService threads = new ThreadPoolExecutor(
@@ -74,12 +77,14 @@ public class BackupRoute {
             Membership membership,
             ShardSections sections,
             AuditLog audit,
+            StoreConfig config,
             @ConfigProperty(name = "quarkus.application.version", defaultValue = "0") String version) {
         this.vertx = vertx;
         this.map = map;
         this.membership = membership;
         this.sections = sections;
         this.audit = audit;
+        this.bytesPerSecond = config.backupBytesPerSecond().orElse(Long.MAX_VALUE);
         this.version = version;
     }
 
@@ -152,7 +157,7 @@ public class BackupRoute {
         begin(request);
         request.response().setChunked(true);
         Connections.keepOpenUntilEnd(request);
-        ResponseStream out = new ResponseStream(request.response(), context);
+        ResponseStream out = new ResponseStream(request.response(), context, new Pace(bytesPerSecond));
         try {
             threads.execute(() -> {
                 try {

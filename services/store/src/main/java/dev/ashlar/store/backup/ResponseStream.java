@@ -5,6 +5,7 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -23,13 +24,19 @@ final class ResponseStream extends OutputStream {
 
     private final HttpServerResponse response;
     private final Context context;
+    private final LongConsumer pace;
     private final Semaphore room = new Semaphore(CHUNKS_IN_FLIGHT_MAX);
     private volatile String broken = "";
     private Buffer pending = Buffer.buffer(CHUNK_BYTES);
     private boolean begun;
 
-    /** On the event loop of the response. */
-    ResponseStream(HttpServerResponse response, Context context) {
+    /**
+     * On the event loop of the response.
+     *
+     * @param pace receives the size of each chunk on the writing thread, and may wait in order to limit the rate
+     */
+    ResponseStream(HttpServerResponse response, Context context, LongConsumer pace) {
+        this.pace = pace;
         this.response = response;
         this.context = context;
         response.closeHandler(closed -> breakOff("the client disconnected"));
@@ -63,6 +70,7 @@ final class ResponseStream extends OutputStream {
     }
 
     private void send() throws IOException {
+        pace.accept(pending.length());
         try {
             if (!room.tryAcquire(Limits.STALLED_BACKUP_MS, TimeUnit.MILLISECONDS)) {
                 throw new IOException("the client has read nothing for " + Limits.STALLED_BACKUP_MS / 1_000 + " s");

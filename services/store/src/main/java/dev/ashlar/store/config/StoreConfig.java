@@ -161,6 +161,9 @@ public interface StoreConfig {
     @WithDefault("16777216")
     long verifyBytesPerSecond();
 
+    /** Maximum rate at which a store sends one backup, in bytes per second. Default: no limit. */
+    OptionalLong backupBytesPerSecond();
+
     /**
      * Threads that serve connections. Default: by the number of processors. Read from the environment only, see
      * {@link EventLoops}.

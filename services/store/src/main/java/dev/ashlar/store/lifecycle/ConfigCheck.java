@@ -45,6 +45,8 @@ final class ConfigCheck {
         problems.range("ASHLAR_START_ALONE_AFTER_MS", config.startAloneAfterMs(), 0, 86_400_000);
         problems.range("ASHLAR_VERIFY_EVERY_MS", config.verifyEveryMs(), 0, 30L * 24 * 3600 * 1000);
         problems.range("ASHLAR_VERIFY_BYTES_PER_SECOND", config.verifyBytesPerSecond(), MIB, 1L << 40);
+        config.backupBytesPerSecond()
+                .ifPresent(rate -> problems.range("ASHLAR_BACKUP_BYTES_PER_SECOND", rate, MIB, 1L << 40));
         problems.form(
                 "ASHLAR_KEYSPACE_RETENTION", config.keyspaceRetention(), HistoryRetention::of, HistoryRetention.FORMS);
         problems.refuse();

@@ -4,11 +4,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
 /** Rate limiter for reads, which waits after each part. Not thread-safe. */
-final class Pace implements LongConsumer {
+public final class Pace implements LongConsumer {
     private final double nanosPerByte;
     private long freeAtNanos = System.nanoTime();
 
-    Pace(long bytesPerSecond) {
+    public Pace(long bytesPerSecond) {
         this.nanosPerByte = 1e9 / bytesPerSecond;
     }
 
