@@ -1,7 +1,5 @@
 package dev.ashlar.store.keyspace;
 
-import java.util.Collection;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -61,10 +59,6 @@ public final class VisibleKeyspaces {
     /** A keyspace; empty when it does not exist, or was deleted. */
     public Optional<Seen> get(int number) {
         return Optional.ofNullable(byNumber.get(number));
-    }
-
-    public Collection<Seen> all() {
-        return Collections.unmodifiableCollection(byNumber.values());
     }
 
     /** Whether a keyspace has existed and does no more. A new replica knows of none yet. */

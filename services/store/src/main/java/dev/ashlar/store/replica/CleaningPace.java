@@ -1,27 +1,47 @@
 package dev.ashlar.store.replica;
 
-import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /**
- * Pauses between the steps that delete compacted versions. A step takes tens of milliseconds, and without pauses a read and its
- * write would each wait for one. The cleaning cannot fall behind, because writes take steps of their own. One thread.
+ * Spacing of the steps that delete a keyspace's compacted versions, while its clients write. A step takes tens of milliseconds,
+ * and without pauses a read and its write would each wait for one. The cleaning cannot fall behind, because writes take steps of
+ * their own. A full keyspace takes no puts, so it is cleaned at full speed. One thread.
  */
 final class CleaningPace {
-    private static final int PAUSE_FACTOR = 4;
-    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(200);
+    static final long INTERVAL_MS = 150;
 
-    private long lastIndex;
+    private record Step(long revision, long atNanos) {}
 
-    /** The pause after a step. There is none in an idle log, or while a keyspace refuses requests until its lease is revoked. */
-    long pauseNanos(Collection<Seen> keyspaces, long commitIndex, long stepNanos) {
-        boolean hasOtherEntries = commitIndex - lastIndex > 1;
-        lastIndex = commitIndex;
-        boolean pauses = hasOtherEntries
-                && keyspaces.stream().anyMatch(Seen::isCleaning)
-                && keyspaces.stream().noneMatch(keyspace -> keyspace.isCleaning() && !keyspace.answers());
-        return pauses ? Math.min(PAUSE_FACTOR * stepNanos, PAUSE_NANOS_MAX) : 0;
+    private final Map<Integer, Step> lastSteps = new HashMap<>();
+    private boolean hasDeferred;
+
+    /** Whether a cleaning step is proposed now. The revocation of a lease never waits, since its keyspace refuses requests. */
+    boolean admits(int number, Optional<Seen> keyspace, long nowNanos) {
+        if (keyspace.filter(seen -> seen.isCleaning() && seen.answers()).isEmpty()) {
+            lastSteps.remove(number);
+            return true;
+        }
+        long revision = keyspace.get().revision();
+        Step last = lastSteps.get(number);
+        if (last != null
+                && last.revision != revision
+                && nowNanos - last.atNanos < TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS)) {
+            hasDeferred = true;
+            return false;
+        }
+        lastSteps.put(number, new Step(revision, nowNanos));
+        return true;
+    }
+
+    /** Whether a step has had to wait since the last call. */
+    boolean takeDeferred() {
+        boolean deferred = hasDeferred;
+        hasDeferred = false;
+        return deferred;
     }
 }

@@ -6,8 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -41,11 +39,12 @@ public class ExpiryLoop {
     private final CleaningPace pace = new CleaningPace();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("expiry").factory());
+    private boolean isExtraRoundDue;
 
     @Inject
     ExpiryLoop(Replicas replicas) {
         this.replicas = replicas;
-        this.keyspaces = new KeyspaceRound(replicas);
+        this.keyspaces = new KeyspaceRound(replicas, pace);
     }
 
     void start(@Observes StartupEvent started) {
@@ -64,24 +63,19 @@ public class ExpiryLoop {
             // Every shard gets a turn in each round, so a shard with very many due keys does not delay the others.
             for (Replica replica : replicas.all()) {
                 more |= proposeDue(replica);
-                more |= paced(() -> proposeCleaning(replica));
+                more |= proposeCleaning(replica);
             }
-            more |= paced(keyspaces::proposeDue);
+            more |= keyspaces.proposeDue();
+        }
+        if (pace.takeDeferred() && !isExtraRoundDue && !timer.isShutdown()) {
+            isExtraRoundDue = true;
+            var unused = timer.schedule(this::extraRound, CleaningPace.INTERVAL_MS, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Runs a step that may clean, and leaves the log to clients afterwards. Returns the step's result. */
-    private boolean paced(BooleanSupplier step) {
-        long beganNanos = System.nanoTime();
-        boolean more = step.getAsBoolean();
-        Replica replica = replicas.of(Replicas.KEYSPACES);
-        if (more && replica != null) {
-            LockSupport.parkNanos(pace.pauseNanos(
-                    replica.kv().keyspaces().all(),
-                    replica.group().status().commitIndex(),
-                    System.nanoTime() - beganNanos));
-        }
-        return more;
+    private void extraRound() {
+        isExtraRoundDue = false;
+        round();
     }
 
     /**
@@ -107,7 +101,7 @@ public class ExpiryLoop {
     }
 
     /** Has a key table compact and clean while no write does it. Returns whether it took a step. */
-    private static boolean proposeCleaning(Replica replica) {
+    private boolean proposeCleaning(Replica replica) {
         if (!knowsItsTime(replica)) {
             return false;
         }
@@ -116,9 +110,12 @@ public class ExpiryLoop {
         if (table.nextCleaningMs() > nowMs) {
             return false;
         }
+        int number = table.row().orElseThrow().getKeyspace();
+        if (!pace.admits(number, replica.kv().keyspaces().get(number), System.nanoTime())) {
+            return false;
+        }
         RoundResults result = new RoundResults(1);
-        KeyspaceCommand.Builder cleaning =
-                KeyspaceRound.cleaning(table.row().orElseThrow().getKeyspace());
+        KeyspaceCommand.Builder cleaning = KeyspaceRound.cleaning(number);
         replica.group().submit(new KeyspaceSubmission(cleaning.setStampMs(nowMs).build(), result));
         return result.allApplied();
     }

@@ -41,6 +41,7 @@ final class KeyspaceRound {
     private record Due(List<KeyspaceCommand.Builder> commands, long nextMs) {}
 
     private final Replicas replicas;
+    private final CleaningPace pace;
     private final Map<Integer, Look> looks = new HashMap<>();
     private final OldRevisions old = new OldRevisions();
     /** The proposals of each keyspace that have no result yet. No keyspace waits for those of another. */
@@ -50,7 +51,8 @@ final class KeyspaceRound {
 
     private long wholeSearchMs;
 
-    KeyspaceRound(Replicas replicas) {
+    KeyspaceRound(Replicas replicas, CleaningPace pace) {
+        this.pace = pace;
         this.replicas = replicas;
     }
 
@@ -66,6 +68,7 @@ final class KeyspaceRound {
             pending.values().removeIf(RoundResults::isComplete);
             due(replica).stream()
                     .filter(command -> !pending.containsKey(command.getKeyspace()))
+                    .filter(command -> !command.hasCleaning() || admits(replica, command.getKeyspace()))
                     .collect(Collectors.groupingBy(KeyspaceCommand.Builder::getKeyspace))
                     .forEach((number, commands) -> propose(replica, number, commands));
             return !pending.isEmpty() && completions.tryAcquire(RoundResults.WAIT_MS, TimeUnit.MILLISECONDS);
@@ -76,6 +79,10 @@ final class KeyspaceRound {
             LOG.warnf("keyspace maintenance failed, will retry: %s", unreadable.getMessage());
             return false;
         }
+    }
+
+    private boolean admits(Replica replica, int number) {
+        return pace.admits(number, replica.kv().keyspaces().get(number), System.nanoTime());
     }
 
     private void propose(Replica replica, int number, List<KeyspaceCommand.Builder> commands) {

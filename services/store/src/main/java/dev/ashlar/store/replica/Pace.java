@@ -3,8 +3,11 @@ package dev.ashlar.store.replica;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
-/** Rate limiter for reads, which waits after each part. Not thread-safe. */
+/** Rate limiter for work in parts, which waits after each. Not thread-safe. */
 public final class Pace implements LongConsumer {
+    /** Unused time accumulates up to this, so that the work on a part counts towards its wait. */
+    private static final long CREDIT_NANOS = 100_000_000;
+
     private final double nanosPerByte;
     private long freeAtNanos = System.nanoTime();
 
@@ -15,8 +18,7 @@ public final class Pace implements LongConsumer {
     @Override
     public void accept(long bytes) {
         long now = System.nanoTime();
-        // Unused time does not accumulate.
-        freeAtNanos = Math.max(freeAtNanos, now) + (long) (bytes * nanosPerByte);
+        freeAtNanos = Math.max(freeAtNanos, now - CREDIT_NANOS) + (long) (bytes * nanosPerByte);
         long wait = freeAtNanos - now;
         while (wait > 0 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(wait);

@@ -101,19 +101,21 @@ class RequestHeadTest {
         assertThat(parse("GET /" + "x".repeat(RequestHead.BYTES_MAX))).isEqualTo(RequestHead.NoHead.UNUSUAL);
     }
 
-    @Test
-    void theDecoderReadsEveryPlainRequestAlike() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {PUT, "GET /v1/kv/a%20b HTTP/1.1|HOST: store-0.store:8080|Authorization: Bearer t|Accept: */*||"})
+    void theDecoderReadsEveryPlainRequestAlike(String request) {
         Random random = new Random(1);
         byte[] odd = bytes("| \t:0;,\0a");
         int compared = 0;
         for (int round = 0; round < 10_000; round++) {
-            byte[] bytes = bytes(PUT + "x".repeat(2_000));
+            byte[] bytes = bytes(request + "x".repeat(2_000));
             for (int i = random.nextInt(2); i >= 0; i--) {
-                bytes[random.nextInt(bytes(PUT).length)] = odd[random.nextInt(odd.length)];
+                bytes[random.nextInt(bytes(request).length)] = odd[random.nextInt(odd.length)];
             }
             if (RequestHead.parse(bytes, bytes.length) instanceof RequestHead.Whole(RequestHead head)
                     && head.isPlain()
-                    && head.method().equals("PUT")) {
+                    && request.startsWith(head.method() + " ")) {
                 compare(head, bytes);
                 compared++;
             }

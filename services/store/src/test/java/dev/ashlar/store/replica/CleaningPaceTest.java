@@ -1,6 +1,6 @@
 package dev.ashlar.store.replica;
 
-import java.util.List;
+import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
 
@@ -11,26 +11,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class CleaningPaceTest {
     private static final long MS = 1_000_000;
-    private static final Seen CLEAN = seen(true, false);
-    private static final Seen COMPACTED = seen(true, true);
-    private static final Seen REVOKING = seen(false, true);
 
     private final CleaningPace pace = new CleaningPace();
 
     @Test
-    void aCleaningPausesOnlyWhileOthersWrite() {
-        assertThat(pace.pauseNanos(List.of(CLEAN, COMPACTED), 10, 20 * MS)).isEqualTo(80 * MS);
-        assertThat(pace.pauseNanos(List.of(CLEAN, COMPACTED), 11, 20 * MS)).isZero();
-        assertThat(pace.pauseNanos(List.of(CLEAN, COMPACTED), 13, 500 * MS)).isEqualTo(200 * MS);
+    void aStepAfterAWriteWaitsForTheInterval() {
+        assertThat(pace.admits(1, seen(10, true), 0)).isTrue();
+
+        assertThat(pace.admits(1, seen(11, true), 149 * MS)).isFalse();
+        assertThat(pace.takeDeferred()).isTrue();
+        assertThat(pace.admits(1, seen(12, true), 150 * MS)).isTrue();
+        assertThat(pace.takeDeferred()).isFalse();
     }
 
     @Test
-    void leasesEndAtFullSpeed() {
-        assertThat(pace.pauseNanos(List.of(CLEAN), 10, 20 * MS)).isZero();
-        assertThat(pace.pauseNanos(List.of(COMPACTED, REVOKING), 20, 20 * MS)).isZero();
+    void theWritesOfAnotherKeyspaceDelayNothing() {
+        for (int step = 0; step < 3; step++) {
+            assertThat(pace.admits(1, seen(10 + step, true), step * MS)).isEqualTo(step == 0);
+            assertThat(pace.admits(2, seen(7, true), step * MS)).isTrue();
+        }
     }
 
-    private static Seen seen(boolean answers, boolean isCleaning) {
-        return new Seen(1, 0, AuthRow.getDefaultInstance(), false, false, false, answers, isCleaning);
+    @Test
+    void revocationsAndDeletedKeyspacesNeverWait() {
+        for (int step = 0; step < 3; step++) {
+            assertThat(pace.admits(1, seen(10 + step, false), step * MS)).isTrue();
+            assertThat(pace.admits(2, Optional.empty(), step * MS)).isTrue();
+        }
+    }
+
+    private static Optional<Seen> seen(long revision, boolean answers) {
+        return Optional.of(new Seen(revision, 0, AuthRow.getDefaultInstance(), false, false, false, answers, true));
     }
 }

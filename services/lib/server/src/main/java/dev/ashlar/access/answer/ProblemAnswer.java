@@ -45,7 +45,7 @@ public final class ProblemAnswer {
     }
 
     /** Seconds for {@code Retry-After}, at least one; -1 for none. */
-    public static long retryAfterS(ApiException problem) {
+    private static long retryAfterS(ApiException problem) {
         boolean always =
                 switch (problem.code()) {
                     case NO_LEADER, DRAINING, DISK_FULL, STALE, RESTORING, TOO_MANY_REQUESTS -> true;

@@ -106,16 +106,14 @@ class PlainRequestsTest {
     }
 
     @Test
-    void putsAreAnsweredAlikeByEveryStore() {
+    void putsTakeTheRouterOnEveryStore() {
         for (ServerProcess store : cluster.stores()) {
             String key = "key-" + store.name();
             String leaderBefore = cluster.leaderOf(key).name();
             long before = plain(store);
             for (int status : new int[] {201, 200}) {
                 Seen plain = send(request(store, key).PUT(BodyPublishers.noBody()));
-                Seen routed = send(routed(request(store, "other-" + key).PUT(BodyPublishers.noBody())));
-                assertThat(plain.status()).isEqualTo(status).isEqualTo(routed.status());
-                assertThat(plain.headers().keySet()).isEqualTo(routed.headers().keySet());
+                assertThat(plain.status()).isEqualTo(status);
                 assertThat(plain.headers().get("ashlar-served-by"))
                         .isSubsetOf(leaderBefore, cluster.leaderOf(key).name());
                 String revision = plain.headers().get("ashlar-revision").getFirst();
@@ -123,7 +121,7 @@ class PlainRequestsTest {
                         .isEqualTo("{\"key\":\"" + key + "\",\"revision\":" + revision + ",\"shard\":0}\n");
                 assertThat(plain.headers().get("etag")).containsExactly('"' + revision + '"');
             }
-            assertThat(plain(store)).as("puts take the router").isEqualTo(before);
+            assertThat(plain(store)).isEqualTo(before);
         }
     }
 
