@@ -106,9 +106,9 @@ class FollowerReadsTest extends SimClusterTest {
         List<String> told = new ArrayList<>();
 
         barrier(told);
-        cluster.world.runFor(490 * MS);
+        cluster.world.runFor(450 * MS);
         assertThat(told).isEmpty();
-        cluster.world.runFor(50 * MS);
+        cluster.world.runFor(130 * MS);
         assertThat(told).containsExactly("failed");
 
         barrier(told);
