@@ -1,6 +1,6 @@
 /**
  * {@code ashlar migrate}: copies a running etcd into a keyspace. {@link dev.ashlar.cli.migrate.Migration} is the procedure,
- * {@code Copier} moves and compares the keys, and {@code etcd/state/EtcdCopy} is the side of the stores. Nothing here writes to
+ * {@code Copier} moves and compares the keys, and {@code mvcc/EtcdCopy} is the side of the stores. Nothing here writes to
  * the source.
  *
  * <p>The source is read by gRPC, which every etcd serves. Its JSON gateway would exclude many of them: the gateway can be
