@@ -78,8 +78,8 @@ public final class Contents {
     private long keysWithoutTtl;
 
     private Contents(InputStream in, Progress progress) throws IOException {
-        reader = read(in, (item, keyspace) -> {
-            progress.add(item.isOfKeyspace() ? 0 : 1, item.payloadBytes());
+        reader = read(progress.counting(in), (item, keyspace) -> {
+            progress.add(item.isOfKeyspace() ? 0 : 1, 0);
             count(item, keyspace);
         });
         progress.done();

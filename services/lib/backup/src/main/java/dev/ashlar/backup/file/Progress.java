@@ -1,5 +1,8 @@
 package dev.ashlar.backup.file;
 
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Locale;
@@ -38,6 +41,25 @@ public final class Progress {
             printedNanos = System.nanoTime();
             print("");
         }
+    }
+
+    /** A stream that adds every byte that is read from it. */
+    InputStream counting(InputStream source) {
+        return new FilterInputStream(source) {
+            @Override
+            public int read() throws IOException {
+                int one = in.read();
+                add(0, one < 0 ? 0 : 1);
+                return one;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                int count = in.read(into, offset, length);
+                add(0, Math.max(0, count));
+                return count;
+            }
+        };
     }
 
     public synchronized void done() {
