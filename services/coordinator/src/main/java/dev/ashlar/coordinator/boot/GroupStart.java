@@ -72,7 +72,8 @@ final class GroupStart {
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
-                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format()))));
+                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format())),
+                        false));
         if (content.started() && host.storedReplica(ClusterGroup.GROUP_ID) == 0) {
             host.close();
             throw new StartRefusedException("data directory " + data + " belongs to cluster " + formation.clusterId()

@@ -20,6 +20,7 @@ import java.util.function.Function;
  * @param cacheBytes bytes of log entry payloads kept in memory; older payloads are read from the log again
  * @param minFreeBytes free disk space below which the log accepts no new entries
  * @param security security of the connections between peers
+ * @param keepsReserve whether the log keeps applied entries for an archiver
  */
 public record HostOptions(
         String clusterId,
@@ -34,9 +35,9 @@ public record HostOptions(
         long segmentBytes,
         long cacheBytes,
         long minFreeBytes,
-        PeerSecurity security) {
-
-    /** Settings with plain TCP between peers. */
+        PeerSecurity security,
+        boolean keepsReserve) {
+    /** Settings with plain TCP between peers, and without a log reserve. */
     public HostOptions(
             String clusterId,
             String nodeId,
@@ -63,7 +64,8 @@ public record HostOptions(
                 segmentBytes,
                 cacheBytes,
                 minFreeBytes,
-                PeerSecurity.NONE);
+                PeerSecurity.NONE,
+                false);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.ashlar.raft;
 
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -71,6 +72,12 @@ public interface ReplicatedGroup {
 
     /** Removes a member. Completes when the change is committed, at once if it is not a member. */
     CompletableFuture<Void> remove(Member member);
+
+    /** The committed entries in the log. It has old ones only with {@link HostOptions#keepsReserve}. */
+    CommittedLog committedLog();
+
+    /** Creates a snapshot of the state that holds no entries in the log. Unlike the other methods, it blocks. */
+    SnapshotFiles checkpoint() throws IOException;
 
     /**
      * Bytes received of the snapshot from which this replica is being rebuilt, 0 without a snapshot. Reads the file

@@ -258,7 +258,8 @@ public class StoreNode {
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
-                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format()))),
+                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format())),
+                        false),
                 response.logPosition(),
                 response.soleVoters());
         replicas.onSync(syncs::record);

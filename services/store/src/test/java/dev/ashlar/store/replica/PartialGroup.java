@@ -4,8 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import dev.ashlar.raft.Command;
+import dev.ashlar.raft.CommittedLog;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.ReplicatedGroup;
+import dev.ashlar.raft.SnapshotFiles;
 
 /** Group of which a test implements only a part; operations that it does not expect throw. */
 public interface PartialGroup extends ReplicatedGroup {
@@ -46,6 +48,16 @@ public interface PartialGroup extends ReplicatedGroup {
 
     @Override
     default CompletableFuture<Void> remove(Member member) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default CommittedLog committedLog() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    default SnapshotFiles checkpoint() {
         throw new UnsupportedOperationException();
     }
 

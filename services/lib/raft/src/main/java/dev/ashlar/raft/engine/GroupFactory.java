@@ -61,6 +61,7 @@ final class GroupFactory {
     private final ApplyThread applyThread;
     private final Path snapshots;
     private final int snapshotEveryEntries;
+    private final LogReserve reserve;
 
     GroupFactory(
             Engine engine,
@@ -70,7 +71,9 @@ final class GroupFactory {
             PayloadCache cache,
             ApplyThread applyThread,
             Path snapshots,
-            int snapshotEveryEntries) {
+            int snapshotEveryEntries,
+            LogReserve reserve) {
+        this.reserve = reserve;
         this.engine = engine;
         this.timing = timing;
         this.codec = codec;
@@ -88,7 +91,7 @@ final class GroupFactory {
             throw new StateDamagedException("group " + id + ": the state is at index " + state.appliedIndex()
                     + " but the log has no record of this replica: the log was lost. Rebuild it from the others");
         }
-        RaftStoreAdapter log = new RaftStoreAdapter(id, local, engine, cache);
+        RaftStoreAdapter log = adapter(id, local, 0);
         Parts parts = parts(id, local, state, log, false, snapshotEveryEntries);
         return start(
                 parts,
@@ -102,8 +105,12 @@ final class GroupFactory {
         Optional<SnapshotMark> mark = markFor(found, state.appliedIndex());
         long head = mark.map(SnapshotMark::index).orElse(0L);
         List<LogEntry> entries = entriesAfter(id, found, head);
-        RaftStoreAdapter log = new RaftStoreAdapter(id, found.local(), engine, cache);
-        log.restored(found.voting(), found.marks(), head);
+        RaftStoreAdapter log = adapter(id, found.local(), found.firstIndex() - 1);
+        log.restored(
+                found.voting(),
+                found.marks(),
+                head,
+                mark.filter(last -> LogReserve.leadsTo(found, last)).isPresent());
         boolean voting = isVoter(found, mark, entries);
         mark.map(SnapshotMark::voters).orElseGet(found::initialVoters).stream()
                 .filter(voter -> !voter.equals(found.local()))
@@ -125,6 +132,14 @@ final class GroupFactory {
                                 .build(),
                         mark.map(GroupFactory::snapshot).orElse(null),
                         entries)));
+    }
+
+    private RaftStoreAdapter adapter(int id, Member local, long released) {
+        RaftStoreAdapter log = new RaftStoreAdapter(id, local, engine, cache);
+        if (reserve.isOn()) {
+            log.keepReserve(released);
+        }
+        return log;
     }
 
     /**
@@ -230,6 +245,7 @@ final class GroupFactory {
         for (RaftReplica group : engine.groups()) {
             group.housekeep();
         }
+        reserve.trim(engine.log(), engine.groups(), idle);
         OptionalInt pinning = engine.log().oldestPinningGroup();
         if (pinning.isPresent()) {
             int id = pinning.getAsInt();
@@ -251,6 +267,7 @@ final class GroupFactory {
      */
     private void moveIdle(int id, Map<Integer, StoredGroup> idle) {
         SharedLog log = engine.log();
+
         if (log.bytesOnDisk() > IDLE_TARGETS * log.targetBytes()) {
             List<StoredEntry> moved = moveOldEntries(
                     id, damaged -> LOG.debug("group {}, whose replica does not run: {}", id, damaged.getMessage()));

@@ -85,7 +85,8 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
                 new PayloadCache(options.cacheBytes()),
                 new ApplyThread(applyThread, allEntriesHeavy),
                 options.dataDir().resolve("snapshots"),
-                Timing.SNAPSHOT_EVERY_ENTRIES);
+                Timing.SNAPSHOT_EVERY_ENTRIES,
+                options.keepsReserve() ? LogReserve.ON : LogReserve.OFF);
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
+import dev.ashlar.raft.CommittedEntry;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.StateMachine;
@@ -18,6 +19,7 @@ import dev.ashlar.raft.log.StoredEntry;
 import dev.ashlar.raft.log.StoredGroup;
 import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.raft.wire.Operation;
+import dev.ashlar.raft.wire.WireException;
 
 /**
  * Applies the log of a stopped process to the states of its groups, without peers. Used for recovery after the loss of
@@ -145,23 +147,27 @@ public final class OfflineReplay implements AutoCloseable {
                 throw new IOException("shard " + group + ": the state ends at index " + state.appliedIndex()
                         + " but the log continues at " + each.index() + "; the entries between are missing");
             }
-            Object operation = new Entry(
-                            each.index(),
-                            each.term(),
-                            each.type(),
-                            each.position(),
-                            each.position().length(),
-                            log::read)
-                    .getOperation();
-            if (operation instanceof Operation.Batch batch) {
-                state.apply(new LogEntry(each.index(), batch.commands(), List.of()));
-            } else {
-                state.advance(each.index());
-            }
+            apply(new CommittedEntry(each.index(), each.term(), each.type(), log.read(each.position())), state);
             applied++;
         }
         state.endOfTurn();
         return applied;
+    }
+
+    /** Applies the entry that follows the applied index of a state. The caller ends the turn. */
+    public static void apply(CommittedEntry entry, StateMachine state) throws IOException {
+        Object operation;
+        try {
+            operation = Entry.received(entry.index(), entry.term(), entry.type(), entry.payload())
+                    .getOperation();
+        } catch (WireException invalid) {
+            throw new IOException("entry " + entry.index() + " cannot be applied: " + invalid.getMessage(), invalid);
+        }
+        if (operation instanceof Operation.Batch batch) {
+            state.apply(new LogEntry(entry.index(), batch.commands(), List.of()));
+        } else {
+            state.advance(entry.index());
+        }
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.ashlar.raft.Command;
+import dev.ashlar.raft.CommittedLog;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.ReplicatedGroup;
@@ -221,6 +222,16 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     }
 
     @Override
+    public CommittedLog committedLog() {
+        return log.committed();
+    }
+
+    @Override
+    public SnapshotFiles checkpoint() throws IOException {
+        return state.snapshot();
+    }
+
+    @Override
     public long snapshotBytes() {
         return snapshots.receivedBytes();
     }
@@ -332,6 +343,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     @Override
     public void committed(long index, Operation operation) {
         engine.touch(this);
+        log.committed().advance(index);
         Entry entry = entry(index);
         if (operation instanceof Operation.NewTerm) {
             applier.whenVisible(() -> {
@@ -346,6 +358,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     @Override
     public void membersCommitted(long index) {
         engine.touch(this);
+        log.committed().advance(index);
         trim.applied(index);
     }
 

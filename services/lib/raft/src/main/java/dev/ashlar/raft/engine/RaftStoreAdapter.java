@@ -27,7 +27,8 @@ import dev.ashlar.raft.wire.Entry;
  * sync that will make a write durable, and {@link Outbox} holds back the messages that depend on it.
  *
  * <p>The class also decides which entries the log may release: those up to a durable snapshot mark that the state
- * machine has durably reached, and that MicroRaft no longer keeps for slow followers.
+ * machine has durably reached, and that MicroRaft no longer keeps for slow followers. With a
+ * {@link LogReserve}, those entries stay until {@link #trimReserve}.
  */
 final class RaftStoreAdapter implements RaftStore {
     private static final Logger LOG = LoggerFactory.getLogger(RaftStoreAdapter.class);
@@ -39,6 +40,7 @@ final class RaftStoreAdapter implements RaftStore {
     private final Engine engine;
     private final SharedLog log;
     private final PayloadCache cache;
+    private final CommittedEntries committed;
     /** The snapshot marks in the log, in the order of writing, which is not always the order of their indexes. */
     private final List<PlacedMark> marks = new ArrayList<>();
 
@@ -56,6 +58,11 @@ final class RaftStoreAdapter implements RaftStore {
     private long dropFrom = NOTHING_DROPPED;
 
     private long released;
+
+    /** The last entry that neither a restart nor a follower needs. Entries after {@link #released} are the reserve. */
+    private long unneeded;
+
+    private boolean keepsReserve;
     private long stateDurable;
     private volatile String damage = "";
 
@@ -65,21 +72,51 @@ final class RaftStoreAdapter implements RaftStore {
         this.engine = engine;
         this.log = engine.log();
         this.cache = cache;
+        this.committed = new CommittedEntries(group, log);
+    }
+
+    CommittedEntries committed() {
+        return committed;
+    }
+
+    /**
+     * Keeps unneeded entries from now on.
+     *
+     * @param releasedBefore the last entry that the log has released
+     */
+    void keepReserve(long releasedBefore) {
+        keepsReserve = true;
+        released = releasedBefore;
+    }
+
+    long reservedEntries() {
+        return Math.max(0, unneeded - released);
+    }
+
+    /** Releases the reserve up to an index, and further until it has at most {@code entriesMax}. */
+    void trimReserve(long entriesMax, long until) {
+        releaseUntil(Math.min(unneeded, Math.max(until, unneeded - entriesMax)));
     }
 
     /**
      * Initializes the adapter of a replica that was found in the log, with its group record, these marks and no entries
-     * up to {@code head}.
+     * up to {@code head}, except a reserve.
+     *
+     * @param leadsToHead see {@link LogReserve#leadsTo}
      */
-    void restored(boolean wasVoting, List<SnapshotMark> found, long head) {
+    void restored(boolean wasVoting, List<SnapshotMark> found, long head, boolean leadsToHead) {
         voting = wasVoting;
         votingWritten = wasVoting;
         groupWritten = true;
         truncatedUntil = head;
         stateDurable = head;
         found.forEach(mark -> marks.add(new PlacedMark(mark.index(), mark.term(), 0)));
-        // The log may end before the mark: the next entry then follows the mark.
-        releaseUntil(head);
+        unneeded = head;
+        if (!keepsReserve || !leadsToHead) {
+            // The log may end before the mark: the next entry then follows the mark.
+            releaseUntil(head);
+        }
+        committed.advance(head);
     }
 
     /** Records that an entry cannot be read back. This affects neither the state nor the guarantees of the replica. */
@@ -309,7 +346,11 @@ final class RaftStoreAdapter implements RaftStore {
         }
         stateDurable = Math.max(stateDurable, index);
         truncatedUntil = Math.max(truncatedUntil, index);
-        releaseUntil(index);
+        // MicroRaft also installs the snapshot from which it restarts, where the log has only committed entries.
+        if (!keepsReserve || index > committed.lastIndex()) {
+            releaseUntil(index);
+        }
+        committed.advance(index);
     }
 
     private void releaseUntil(long index) {
@@ -322,7 +363,10 @@ final class RaftStoreAdapter implements RaftStore {
     /** Releases the entries that are no longer needed. */
     void release(long stateDurableIndex) {
         stateDurable = Math.max(stateDurable, stateDurableIndex);
-        releaseUntil(Math.min(restartMark().index, truncatedUntil));
+        unneeded = Math.max(unneeded, Math.min(restartMark().index, truncatedUntil));
+        if (!keepsReserve) {
+            releaseUntil(unneeded);
+        }
     }
 
     private static List<Member> members(Collection<RaftEndpoint> endpoints) {

@@ -81,6 +81,11 @@ final class Batch {
         return RecordFormat.payload(view, at);
     }
 
+    /** The header of the entry at an offset of the segment. */
+    StoredEntry entry(int offset) {
+        return segment.entry(bytes(), offset - base, offset);
+    }
+
     /** The memory of this batch, for reuse or closing once the batch is no longer needed. */
     BatchMemory memory() {
         return memory;

@@ -1,6 +1,7 @@
 package dev.ashlar.raft.log;
 
 import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A group of an open log: its metadata, and the positions of its live entries. Takes eight bytes of memory per live
@@ -82,6 +83,24 @@ final class EntryIndex {
             }
         }
         return -1;
+    }
+
+    /** The last live entry in the segments up to a number, 0 for none. */
+    long lastUpTo(long segment) {
+        int found = 0;
+        for (int left = perSegment.upTo(segment); left > 0; found++) {
+            left -= segmentOf(places[head + found]) <= segment ? 1 : 0;
+        }
+        return found == 0 ? 0 : released + found;
+    }
+
+    /** The position of an entry, without its length. Empty when the entry is not live. */
+    Optional<LogPosition> startOf(long index) {
+        if (index <= released || index > last()) {
+            return Optional.empty();
+        }
+        long place = places[head + (int) (index - released - 1)];
+        return Optional.of(new LogPosition(segmentOf(place), (int) place, 0));
     }
 
     int offsetOf(long index) {

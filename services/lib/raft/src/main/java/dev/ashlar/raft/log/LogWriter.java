@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
@@ -269,21 +270,56 @@ final class LogWriter {
     }
 
     byte[] read(LogPosition position) throws IOException {
-        Segment segment;
         synchronized (lock) {
-            for (List<Batch> batches : List.of(handedOver, filled, List.of(open))) {
-                for (Batch batch : batches) {
-                    if (batch.holds(position)) {
-                        return batch.read(position, format);
-                    }
+            Optional<Batch> batch = batchWith(position);
+            if (batch.isPresent()) {
+                return batch.get().read(position, format);
+            }
+        }
+        return segmentWith(position).read(position);
+    }
+
+    /** Reads the header of the entry that starts at a position. */
+    StoredEntry entry(LogPosition start) throws IOException {
+        synchronized (lock) {
+            Optional<Batch> batch = batchWith(start);
+            if (batch.isPresent()) {
+                return batch.get().entry(start.offset());
+            }
+        }
+        return segmentWith(start).entry(start.offset());
+    }
+
+    /** The batch in memory that has a position. The caller holds the lock. */
+    private Optional<Batch> batchWith(LogPosition position) {
+        for (List<Batch> batches : List.of(handedOver, filled, List.of(open))) {
+            for (Batch batch : batches) {
+                if (batch.holds(position)) {
+                    return Optional.of(batch);
                 }
             }
-            segment = segments.get(position.segment());
         }
+        return Optional.empty();
+    }
+
+    private Segment segmentWith(LogPosition position) throws IOException {
+        Segment segment = segments.get(position.segment());
         if (segment == null) {
             throw Segment.released(position);
         }
-        return segment.read(position);
+        return segment;
+    }
+
+    /** The newest segment that does not fit into a size together with the later ones, 0 for none. Never the open one. */
+    long newestBeyond(long bytesMax) {
+        long bytes = 0;
+        for (Segment segment : segments.descendingMap().values()) {
+            bytes += segment.size;
+            if (bytes > bytesMax && segment != open.segment) {
+                return segment.number;
+            }
+        }
+        return 0;
     }
 
     /** Total size of the segments that are still needed. The caller holds the lock. */

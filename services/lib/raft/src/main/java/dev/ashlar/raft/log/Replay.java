@@ -69,14 +69,14 @@ final class Replay {
                     throw LogCorruptException.of(
                             segment.file, at, id, "entry " + index + " follows entry " + group.last());
                 }
-                group.entries.add(entry(segment, buffer, at));
+                group.entries.add(segment.entry(buffer, at, at));
             }
             case MOVED -> {
                 if (index <= group.released || index > group.last()) {
                     throw LogCorruptException.of(
                             segment.file, at, id, "entry " + index + " was moved but does not exist");
                 }
-                group.entries.set((int) (index - group.released - 1), entry(segment, buffer, at));
+                group.entries.set((int) (index - group.released - 1), segment.entry(buffer, at, at));
             }
             case TRUNCATE -> group.keep(0, index);
             case RELEASE -> group.keep(index, Long.MAX_VALUE);
@@ -99,14 +99,6 @@ final class Replay {
                             .formatted(state.released() + 1, last, group.released + 1, group.last()));
         }
         group.meta = state.meta();
-    }
-
-    private static StoredEntry entry(Segment segment, ByteBuffer buffer, int at) {
-        return new StoredEntry(
-                RecordFormat.index(buffer, at),
-                RecordFormat.term(buffer, at),
-                RecordFormat.type(buffer, at),
-                new LogPosition(segment.number, at, RecordFormat.length(buffer, at)));
     }
 
     /** The groups for the engine. {@code oldest} is named in the error when entries are missing. */

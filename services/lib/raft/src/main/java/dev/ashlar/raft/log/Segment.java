@@ -55,11 +55,16 @@ final class Segment {
         if (!new RecordFormat().headerValid(header, 0, seed)) {
             throw LogCorruptException.at(file, offset, "an entry has changed since it was written");
         }
+        return entry(header, 0, offset);
+    }
+
+    /** The entry at an offset of this segment, whose header a buffer has at {@code at}. */
+    StoredEntry entry(ByteBuffer buffer, int at, int offset) {
         return new StoredEntry(
-                RecordFormat.index(header, 0),
-                RecordFormat.term(header, 0),
-                RecordFormat.type(header, 0),
-                new LogPosition(number, offset, RecordFormat.length(header, 0)));
+                RecordFormat.index(buffer, at),
+                RecordFormat.term(buffer, at),
+                RecordFormat.type(buffer, at),
+                new LogPosition(number, offset, RecordFormat.length(buffer, at)));
     }
 
     static IOException released(LogPosition position) {

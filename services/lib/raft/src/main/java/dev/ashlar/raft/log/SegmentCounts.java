@@ -13,6 +13,15 @@ final class SegmentCounts {
         return at < 0 ? 0 : counts[at];
     }
 
+    /** The sum for the segments up to a number. */
+    int upTo(long segment) {
+        int sum = 0;
+        for (int i = 0; i < size; i++) {
+            sum += segments[i] <= segment ? counts[i] : 0;
+        }
+        return sum;
+    }
+
     void increment(long segment) {
         int at = find(segment);
         if (at < 0) {

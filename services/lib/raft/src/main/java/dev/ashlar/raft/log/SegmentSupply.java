@@ -54,6 +54,8 @@ final class SegmentSupply implements AutoCloseable {
 
     private volatile boolean crowded;
 
+    private volatile long roomBytes = Long.MAX_VALUE;
+
     /** Files for reuse, all with the size of a new segment. Only used by the thread of this class. */
     private final Deque<Path> free = new ArrayDeque<>();
 
@@ -78,6 +80,11 @@ final class SegmentSupply implements AutoCloseable {
     /** Whether the free disk space is less than twice the limit below which the disk counts as full. */
     boolean crowded() {
         return crowded;
+    }
+
+    /** Disk space that the log occupies or could still take, as of the last check. */
+    long roomBytes() {
+        return roomBytes;
     }
 
     boolean ready() {
@@ -165,6 +172,11 @@ final class SegmentSupply implements AutoCloseable {
         }
     }
 
+    /** Has the free space checked soon, although nothing was written. */
+    void requestCheck() {
+        written(options.segmentBytes());
+    }
+
     private void work() {
         try {
             while (awaitWork()) {
@@ -250,6 +262,7 @@ final class SegmentSupply implements AutoCloseable {
         }
         setFull(!hasSpace || !enough(0));
         crowded = !enough(options.minFreeBytes());
+        roomBytes = Math.min(disk.usableBytes(files.dir), Long.MAX_VALUE / 2) + files.bytes() - options.minFreeBytes();
     }
 
     private Segment prepare() throws IOException {

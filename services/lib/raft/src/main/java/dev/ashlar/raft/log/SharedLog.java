@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 
+import dev.ashlar.raft.CommittedEntry;
 import dev.ashlar.raft.Member;
 
 /**
@@ -314,6 +316,34 @@ public final class SharedLog implements AutoCloseable {
     }
 
     /**
+     * Reads an entry that the caller knows to be committed. Empty when the log does not have it.
+     *
+     * @throws LogCorruptException when the entry is damaged
+     */
+    public Optional<CommittedEntry> read(int group, long index) throws IOException {
+        for (Optional<LogPosition> start = startOf(group, index); start.isPresent(); ) {
+            try {
+                StoredEntry entry = writer.entry(start.get());
+                return Optional.of(new CommittedEntry(index, entry.term(), entry.type(), read(entry.position())));
+            } catch (IOException failed) {
+                // The engine may have released or moved the entry meanwhile.
+                Optional<LogPosition> now = startOf(group, index);
+                if (now.equals(start)) {
+                    throw failed;
+                }
+                start = now;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<LogPosition> startOf(int group, long index) {
+        synchronized (lock) {
+            return Optional.ofNullable(groups.get(group)).flatMap(log -> log.startOf(index));
+        }
+    }
+
+    /**
      * Whether entries are refused because the disk is nearly full. Clears by itself, within about a second of free
      * space.
      */
@@ -324,6 +354,25 @@ public final class SharedLog implements AutoCloseable {
     /** Whether the disk is nearly full, or the log is several times larger than its target. Any thread. */
     public boolean crowded() {
         return supply.crowded() || files.bytes() > CROWDED_TARGETS * options.targetBytes();
+    }
+
+    /**
+     * Size up to which the log may keep entries that nobody needs. Such entries leave as much disk space free as the
+     * log's target, for the states and their compactions. On a smaller disk they get two segments, as long as the log
+     * can still grow by two. Each call has the disk measured again, for the next one.
+     */
+    public long reserveBytes() {
+        supply.requestCheck();
+        long segment = options.segmentBytes();
+        long room = supply.roomBytes() - segment; // the next segment is prepared in advance
+        long least = room >= 4 * segment ? 2 * segment : 0;
+        return Math.min(options.targetBytes(), Math.max(least, room - options.targetBytes()));
+    }
+
+    /** The last entry of a group that keeps the log above a size, 0 for none. Engine thread only. */
+    public long lastIndexBeyond(int group, long bytesMax) {
+        EntryIndex log = groups.get(group);
+        return log == null ? 0 : log.lastUpTo(writer.newestBeyond(bytesMax));
     }
 
     /** Target size of all segments together. */

@@ -49,7 +49,7 @@ public final class Entry implements LogEntry {
      *
      * @throws WireException when the payload is invalid: such an entry must not get into the log
      */
-    static Entry received(long index, int term, byte type, byte[] payload) {
+    public static Entry received(long index, int term, byte type, byte[] payload) {
         Operations.check(type, payload);
         return new Entry(index, term, type, payload, null);
     }

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Seeded histories of kills, pauses, partitions and leadership transfers, in virtual time. After each disturbance that
  * leaves a majority, every group must have a leader that commits within three seconds. In every fourth history one node
  * is of an earlier version, which does not know the read index. In two of three, some or all entries are heavy.
- * The message of a failure contains the seed.
+ * Odd seeds have the log reserve. The message of a failure contains the seed.
  */
 class FaultHistoriesTest {
     private static final long SECOND = 1_000_000_000L;
@@ -87,6 +87,7 @@ class FaultHistoriesTest {
         Path place = Files.createDirectory(directory.resolve("seed-" + seed));
         SimCluster cluster = new SimCluster(seed, nodes, groups, 16, place);
         cluster.heavyEvery = SimApplyThread.heavyEvery(seed);
+        cluster.reserve = seed % 2 == 1 ? LogReserve.ON : LogReserve.OFF;
         plant.accept(cluster);
         if (seed % 4 == 0) {
             cluster.ofEarlierVersion.add(cluster.nodes().getFirst().id);

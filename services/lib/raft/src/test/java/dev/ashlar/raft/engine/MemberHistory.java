@@ -24,6 +24,7 @@ record MemberHistory(long seed, boolean shard, boolean lyingDisk) {
     int play(Path directory) {
         SimCluster cluster = new SimCluster(seed, shard ? 5 : 4, 1, SNAPSHOT_EVERY, directory);
         cluster.lyingDisk = lyingDisk;
+        cluster.reserve = seed % 2 == 1 ? LogReserve.ON : LogReserve.OFF;
         cluster.heavyEvery = SimApplyThread.heavyEvery(seed);
         cluster.nodes().stream().skip(3).forEach(node -> cluster.spares.add(node.id));
         try {

@@ -1,7 +1,10 @@
 package dev.ashlar.raft.engine;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +15,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
+import dev.ashlar.raft.CommittedEntry;
+import dev.ashlar.raft.CommittedLog;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Scope;
@@ -65,6 +70,12 @@ final class SimCluster {
 
     /** Target size of a node's log. Must be set before the node starts. */
     long logTargetBytes = 512 << 10;
+
+    /** Applies to nodes that start from now on. */
+    LogReserve reserve = LogReserve.OFF;
+
+    /** Term and bytes of each entry that some replica has shown as committed, by group and index. */
+    private final Map<List<Long>, List<Integer>> committed = new HashMap<>();
 
     double clockDrift = 0.08;
     private long nextCommand = 1;
@@ -269,8 +280,44 @@ final class SimCluster {
         }
     }
 
+    /** Checks that an archiver would get the same entries from every replica, at any time. */
+    void checkCommittedEntries() {
+        if (!reserve.isOn()) {
+            return;
+        }
+        for (int group = 0; group < groupCount; group++) {
+            for (SimNode node : nodes()) {
+                for (CommittedEntry entry :
+                        node.runs(group) ? committedEntries(node.group(group)) : List.<CommittedEntry>of()) {
+                    List<Integer> digest = List.of(entry.term(), Arrays.hashCode(entry.payload()));
+                    if (!committed
+                            .computeIfAbsent(List.of((long) group, entry.index()), _ -> digest)
+                            .equals(digest)) {
+                        throw new AssertionError(
+                                node.id + " has another entry " + entry.index() + " of group " + group);
+                    }
+                }
+            }
+        }
+    }
+
+    /** The committed entries that the log of a replica has, oldest first. */
+    static List<CommittedEntry> committedEntries(RaftReplica replica) {
+        CommittedLog log = replica.committedLog();
+        List<CommittedEntry> entries = new ArrayList<>();
+        try {
+            for (long index = log.lastIndex(); log.read(index).map(entries::add).isPresent(); ) {
+                index--;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return entries.reversed();
+    }
+
     /** Checks a healed cluster with all nodes up: no acknowledged command is missing, and all replicas are equal. */
     void checkConverged() {
+        checkCommittedEntries();
         for (int group = 0; group < groupCount; group++) {
             List<SimNode> members = members(group);
             List<Long> first = members.getFirst().state(group).applied();

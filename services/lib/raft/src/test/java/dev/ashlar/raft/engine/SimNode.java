@@ -113,6 +113,7 @@ final class SimNode {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        cluster.checkCommittedEntries();
     }
 
     /** Like {@code kill -9}: unwritten log records and unflushed state are lost. */
@@ -224,7 +225,8 @@ final class SimNode {
                     new PayloadCache((id.charAt(id.length() - 1) & 1) == 0 ? 0 : 8 << 10),
                     new ApplyThread(applyThread, false),
                     directory.resolve("snapshots"),
-                    cluster.snapshotEvery);
+                    cluster.snapshotEvery,
+                    cluster.reserve);
             stored.entrySet().removeIf(found -> {
                 Placed replica = placed.get(found.getKey());
                 // The process crashed after the order to destroy the replica, and before the log was synced.

@@ -64,7 +64,7 @@ record LogModel(TreeMap<Integer, Group> groups) {
         return new Group(group.voting, group.term, group.votedFor, group.marks, released, List.copyOf(entries));
     }
 
-    private static String entry(long index, int term, byte type, byte[] payload) {
+    static String entry(long index, int term, byte type, byte[] payload) {
         return index + "/" + term + "/" + type + "/" + HexFormat.of().formatHex(payload);
     }
 

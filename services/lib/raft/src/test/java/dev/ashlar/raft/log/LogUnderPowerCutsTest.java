@@ -96,6 +96,7 @@ class LogUnderPowerCutsTest {
                 open();
                 for (Step step : steps) {
                     step(step);
+                    readByIndex(step);
                 }
                 powerCut();
                 log.close();
@@ -170,7 +171,12 @@ class LogUnderPowerCutsTest {
                         next(id, null);
                     }
                 }
-                case 15 -> moveOldEntries();
+                case 15 -> {
+                    if (step.amount() % 2 == 0) {
+                        trimLikeTheReserve(step.amount() * 32L);
+                    }
+                    moveOldEntries();
+                }
                 case 16 -> seal();
                 case 17 -> {
                     seal();
@@ -198,6 +204,33 @@ class LogUnderPowerCutsTest {
         private void next(int id, LogModel.Group group) {
             model = model.with(id, group);
             history.add(model);
+        }
+
+        /** An entry is readable by its index exactly while it is live: before its sync, and after a move or a power cut. */
+        private void readByIndex(Step step) throws IOException {
+            LogModel.Group group = model.groups().get(step.group());
+            if (group == null) {
+                assertThat(log.read(step.group(), 1)).isEmpty();
+                return;
+            }
+            List<String> found = new ArrayList<>();
+            for (long index = group.released(); index <= group.last() + 1; index++) {
+                log.read(step.group(), index)
+                        .ifPresent(entry ->
+                                found.add(LogModel.entry(entry.index(), entry.term(), entry.type(), entry.payload())));
+            }
+            assertThat(found).isEqualTo(group.entries());
+        }
+
+        private void trimLikeTheReserve(long bytesMax) {
+            for (int id : List.copyOf(model.groups().keySet())) {
+                long until = log.lastIndexBeyond(id, bytesMax);
+                log.release(id, until);
+                next(id, LogModel.without(model.groups().get(id), until, Long.MAX_VALUE));
+            }
+            if (bytesMax <= OPTIONS.targetBytes() - OPTIONS.segmentBytes()) {
+                assertThat(log.oldestPinningGroup()).isEmpty();
+            }
         }
 
         private void moveOldEntries() throws IOException {
