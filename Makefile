@@ -1,7 +1,7 @@
 # `make` or `make help` lists the targets. The recipes are in bin/*.mk.
 .DEFAULT_GOAL := help
 .PHONY: help run demo build test lint format generate install-client bench e2e native-build dist images publish
-.PHONY: release promote rollback scale switch keyspace cluster
+.PHONY: release promote rollback scale switch recover keyspace cluster
 
 include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk bin/release.mk
 
@@ -42,6 +42,8 @@ scale: ## REPLICAS=5: change the number of stores
 	@bin/rollout scale "$(REPLICAS)"
 switch: ## TO=stopped: change the environment (rolling, partitioned, stopped, recovery)
 	@bin/rollout switch "$(TO)"
+recover: ## AT=2027-01-31T14:05:09Z or AT=latest: make a backup of that time from the archive (TIMELINE)
+	@bin/rollout recover "$(AT)" "$(TIMELINE)"
 keyspace: ## NAME=team-a: one more etcd keyspace in this cluster (QUOTA=128MiB, RATE=500, RETENTION=1h)
 	@bin/keyspace "$(NAME)" "$(QUOTA)" "$(RATE)" "$(RETENTION)"
 cluster: ## NAME=staging: one more cluster from this repository, in clusters/NAME

@@ -1,6 +1,6 @@
 # The benchmarks of `make bench NAME=...`, which docs/benchmarks.md describes: included by the Makefile.
 
-BENCHMARKS := etcd go-client keyspaces api large operations native leader-kill restart load-rss idle
+BENCHMARKS := etcd go-client keyspaces api large archive operations native leader-kill restart load-rss idle
 .PHONY: $(BENCHMARKS:%=bench-%) measure
 
 measure: build
@@ -50,6 +50,10 @@ bench-keyspaces: build
 # One shard with 1 and 10 GiB: updates, compactions, backup, restarts, restore, memory (needs 60 GiB of disk)
 bench-large: build
 	$(BENCH) large $(BENCH_ARGS)
+
+# Continuous backup on native stores: loss, CPU, memory and replay rate (WEED)
+bench-archive: build $(NATIVE_STAMP)
+	$(BENCH) archive $(BENCH_ARGS)
 
 # The comparison for transactions, locks and watches, on JVMs (BENCH_ARGS=--native)
 bench-api: build

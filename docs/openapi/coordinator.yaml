@@ -3,7 +3,8 @@ openapi: 3.1.0
 info:
   title: Ashlar coordinator
   version: v1
-  description: "Placement and administration. Any coordinator serves any call. Every error is application/problem+json with a stable code."
+  description: Placement and administration. Any coordinator serves any call. Every
+    error is application/problem+json with a stable code.
 servers:
 - url: "http://{coordinator}:{port}"
   variables:
@@ -494,7 +495,8 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     later:
-      description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
+      description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+        \ too_many_requests"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -509,7 +511,8 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     unavailable:
-      description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale"
+      description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+        \ no_leader, draining, disk_full, stale"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -715,6 +718,8 @@ components:
           $ref: "#/components/schemas/Timeline"
         summary:
           $ref: "#/components/schemas/ClusterSummary"
+        archive:
+          $ref: "#/components/schemas/ArchiveStatus"
     ShardInfo:
       type: object
       required:
@@ -850,6 +855,20 @@ components:
           type: string
         phase_reason:
           type: string
+    ArchiveStatus:
+      type: object
+      properties:
+        enabled:
+          type: boolean
+        from_ms:
+          type: integer
+          format: int64
+        to_ms:
+          type: integer
+          format: int64
+        gaps:
+          type: integer
+          format: int32
     ClusterSummary:
       type: object
       properties:

@@ -3,7 +3,8 @@ openapi: 3.1.0
 info:
   title: Ashlar store
   version: v1
-  description: "Served by every store; any store serves any key. Every error is application/problem+json with a stable code."
+  description: Served by every store; any store serves any key. Every error is application/problem+json
+    with a stable code.
 servers:
 - url: "http://{store}:{port}"
   variables:
@@ -108,11 +109,13 @@ paths:
         "414":
           description: "The key is too long: key_too_long"
         "429":
-          description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+            \ too_many_requests"
         "500":
           description: "A server error; its log has the cause: internal"
         "503":
-          description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+            \ no_leader, draining, disk_full, stale, restoring"
     put:
       operationId: put
       summary: Write a key
@@ -218,7 +221,9 @@ paths:
     get:
       operationId: scan
       summary: "Keys in order, over all shards"
-      description: "With Accept application/x-ndjson, all keys are streamed, one per line. If the client's token is revoked meanwhile, the last line has code and detail instead of a key, and the response is aborted."
+      description: "With Accept application/x-ndjson, all keys are streamed, one per\
+        \ line. If the client's token is revoked meanwhile, the last line has code\
+        \ and detail instead of a key, and the response is aborted."
       tags:
       - keys
       parameters:
@@ -329,7 +334,8 @@ paths:
     post:
       operationId: batch
       summary: Many independent writes in one request
-      description: "One JSON document, or with application/x-ndjson a stream of items whose results are streamed back line by line, always with status 200."
+      description: "One JSON document, or with application/x-ndjson a stream of items\
+        \ whose results are streamed back line by line, always with status 200."
       tags:
       - keys
       parameters:
@@ -461,7 +467,10 @@ paths:
       operationId: watch
       summary: "Every put and delete from now on, or from a cursor, as server-sent\
         \ events"
-      description: "The first event is open; then put and delete; a comment and an id every 10 s. The last event is resync when the history is compacted (code compacted) or the client is too slow (too_many_requests), and refused when its token is revoked."
+      description: "The first event is open; then put and delete; a comment and an\
+        \ id every 10 s. The last event is resync when the history is compacted (code\
+        \ compacted) or the client is too slow (too_many_requests), and refused when\
+        \ its token is revoked."
       tags:
       - watch
       parameters:
@@ -708,7 +717,8 @@ paths:
     delete:
       operationId: unlock
       summary: Release a lock
-      description: "The owner is given in the query, or in a body for programs that can send one with DELETE."
+      description: "The owner is given in the query, or in a body for programs that\
+        \ can send one with DELETE."
       tags:
       - locks
       parameters:
@@ -794,10 +804,225 @@ paths:
           $ref: "#/components/responses/internal"
         "503":
           $ref: "#/components/responses/unavailable"
+  /v1/archive:
+    put:
+      operationId: reportArchive
+      summary: "For the archiver, which reports the recoverable period for the live\
+        \ view"
+      tags:
+      - cluster
+      parameters:
+      - name: cluster
+        in: query
+        required: true
+        schema:
+          type: string
+          minLength: 1
+        description: cluster_id of GET /v1/cluster
+      - name: from
+        in: query
+        schema:
+          type: integer
+          maximum: 9007199254740991
+          minimum: 0
+        description: "Start of the period, in milliseconds since 1970"
+      - name: to
+        in: query
+        schema:
+          type: integer
+          maximum: 9007199254740991
+          minimum: 0
+        description: End of the period
+      - name: gaps
+        in: query
+        schema:
+          type: integer
+          maximum: 2147483647
+          minimum: 0
+        description: Gaps within the period
+      responses:
+        "200":
+          description: The next heartbeat of this store has the period
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+  /v1/archive/marks/{shard}:
+    get:
+      operationId: archiveMark
+      summary: "For the archiver, the last committed entry of a shard that this store\
+        \ leads"
+      tags:
+      - cluster
+      parameters:
+      - name: now
+        in: query
+        schema:
+          type: integer
+          maximum: 9007199254740991
+          minimum: 0
+        description: "The clock of the archiver in milliseconds, which must not be\
+          \ 2 minutes ahead"
+      - name: shard
+        in: path
+        required: true
+        schema:
+          type: integer
+          maximum: 255
+          minimum: 0
+      - name: cluster
+        in: query
+        required: true
+        schema:
+          type: string
+          minLength: 1
+        description: cluster_id of GET /v1/cluster
+      responses:
+        "200":
+          description: As docs/archive-format.md describes it
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+  /v1/archive/entries/{shard}:
+    get:
+      operationId: archiveEntries
+      summary: "For the archiver, a page of the committed entries of a replica on\
+        \ this store"
+      tags:
+      - cluster
+      parameters:
+      - name: shard
+        in: path
+        required: true
+        schema:
+          type: integer
+          maximum: 255
+          minimum: 0
+      - name: cluster
+        in: query
+        required: true
+        schema:
+          type: string
+          minLength: 1
+        description: cluster_id of GET /v1/cluster
+      - name: after
+        in: query
+        schema:
+          type: integer
+          maximum: 9007199254740991
+          minimum: 0
+        description: The index before the first entry
+      - name: until
+        in: query
+        schema:
+          type: integer
+          maximum: 9007199254740991
+          minimum: 1
+        description: The index of the last entry that is wanted
+      responses:
+        "200":
+          description: As docs/archive-format.md describes it
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "410":
+          $ref: "#/components/responses/compacted"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+  /v1/archive/checkpoints/{shard}:
+    get:
+      operationId: archiveCheckpoint
+      summary: "For the archiver, a checkpoint of a replica on this store"
+      tags:
+      - cluster
+      parameters:
+      - name: shard
+        in: path
+        required: true
+        schema:
+          type: integer
+          maximum: 255
+          minimum: 0
+      - name: cluster
+        in: query
+        required: true
+        schema:
+          type: string
+          minLength: 1
+        description: cluster_id of GET /v1/cluster
+      responses:
+        "200":
+          description: As docs/archive-format.md describes it
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
   /v1/revision:
     post:
       operationId: raiseRevision
-      summary: Raise the revisions of a new cluster above those of a backup; needs data format 3 or later
+      summary: Raise the revisions of a new cluster above those of a backup; needs
+        data format 3 or later
       tags:
       - cluster
       parameters:
@@ -810,7 +1035,8 @@ paths:
           minimum: 0
       responses:
         "200":
-          description: Later writes get higher revisions; entity tags and fencing tokens of the backup are not reused
+          description: Later writes get higher revisions; entity tags and fencing
+            tokens of the backup are not reused
           content:
             application/json:
               schema:
@@ -917,7 +1143,9 @@ paths:
       operationId: restoreRows
       summary: "Keys of etcd's API from a backup, into a keyspace that nobody has\
         \ changed"
-      description: "Rows of the backup in their order, each after its length in 4 bytes. From the first request to the last row the keyspace takes nothing else. Safe to retry."
+      description: "Rows of the backup in their order, each after its length in 4\
+        \ bytes. From the first request to the last row the keyspace takes nothing\
+        \ else. Safe to retry."
       tags:
       - cluster
       parameters:
@@ -1105,19 +1333,19 @@ paths:
         in: query
         name: quota_bytes
         schema:
-          minimum: 0
-          format: int64
           type: integer
+          format: int64
           default: 0
+          minimum: 0
       - description: Limit for the requests per second at each store; 0 for the default
         in: query
         name: requests_per_s
         schema:
+          type: integer
+          format: int32
+          default: 0
           maximum: 9999999
           minimum: 0
-          format: int32
-          type: integer
-          default: 0
       - $ref: "#/components/parameters/keyspace"
       responses:
         "200":
@@ -1312,11 +1540,13 @@ paths:
         "414":
           description: "The key is too long: key_too_long"
         "429":
-          description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+            \ too_many_requests"
         "500":
           description: "A server error; its log has the cause: internal"
         "503":
-          description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring"
+          description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+            \ no_leader, draining, disk_full, stale, restoring"
     put:
       operationId: putInKeyspace
       summary: Write a key
@@ -1752,7 +1982,8 @@ components:
       name: key
       in: path
       required: true
-      description: "1 to 1024 bytes of UTF-8, percent-encoded; a slash needs no encoding. Of a key with {tag}, only the part in the first braces chooses the shard."
+      description: "1 to 1024 bytes of UTF-8, percent-encoded; a slash needs no encoding.\
+        \ Of a key with {tag}, only the part in the first braces chooses the shard."
       schema:
         $ref: "#/components/schemas/Key"
       example: app/db/url
@@ -1785,7 +2016,9 @@ components:
     wait:
       name: wait
       in: query
-      description: "Long poll, at most 2m: responds when the revision differs from If-None-Match or, without that header, when the key exists. After the wait it returns the current state"
+      description: "Long poll, at most 2m: responds when the revision differs from\
+        \ If-None-Match or, without that header, when the key exists. After the wait\
+        \ it returns the current state"
       schema:
         $ref: "#/components/schemas/Duration"
       example: 1s
@@ -1857,7 +2090,8 @@ components:
         - linearizable
         - stale
     expiresInMs:
-      description: "What is left of the key's time to live, in milliseconds; absent if it has none"
+      description: "What is left of the key's time to live, in milliseconds; absent\
+        \ if it has none"
       schema:
         type: integer
         format: int64
@@ -1951,7 +2185,8 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     later:
-      description: "Temporarily refused; nothing was changed. Retry after Retry-After: too_many_requests"
+      description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+        \ too_many_requests"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -1966,7 +2201,8 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     unavailable:
-      description: "Temporarily refused; nothing was changed. Retry after Retry-After: no_leader, draining, disk_full, stale, restoring"
+      description: "Temporarily refused; nothing was changed. Retry after Retry-After:\
+        \ no_leader, draining, disk_full, stale, restoring"
       headers:
         Retry-After:
           $ref: "#/components/headers/retryAfter"
@@ -2146,7 +2382,7 @@ components:
         lease_expires_in_ms:
           type: integer
           format: int64
-          description: "What is left of its lease of etcd's API; absent if it has none"
+          description: What is left of its lease of etcd's API; absent if it has none
     RangeDeleted:
       type: object
       required:
@@ -2600,6 +2836,7 @@ components:
         shard:
           type: integer
     ClusterView:
+      type: object
       required:
       - cluster_id
       - source
@@ -2611,7 +2848,6 @@ components:
       - health
       - problems
       - auth
-      type: object
       properties:
         cluster_id:
           type: string
@@ -2646,7 +2882,10 @@ components:
           $ref: "#/components/schemas/Timeline"
         summary:
           $ref: "#/components/schemas/ClusterSummary"
+        archive:
+          $ref: "#/components/schemas/ArchiveStatus"
     ShardInfo:
+      type: object
       required:
       - shard
       - epoch
@@ -2655,7 +2894,6 @@ components:
       - leader_replica
       - term
       - revision
-      type: object
       properties:
         shard:
           type: integer
@@ -2682,11 +2920,11 @@ components:
         data:
           $ref: "#/components/schemas/ShardFormat"
     ReplicaInfo:
+      type: object
       required:
       - store
       - replica
       - kind
-      type: object
       properties:
         store:
           type: string
@@ -2696,6 +2934,7 @@ components:
         kind:
           type: string
     StoreInfo:
+      type: object
       required:
       - name
       - disk_id
@@ -2710,7 +2949,6 @@ components:
       - replicas
       - data_bytes
       - alarms
-      type: object
       properties:
         name:
           type: string
@@ -2758,11 +2996,11 @@ components:
           type: integer
           format: int64
     CoordinatorInfo:
+      type: object
       required:
       - name
       - http_address
       - leader
-      type: object
       properties:
         name:
           type: string
@@ -2781,6 +3019,20 @@ components:
           type: string
         phase_reason:
           type: string
+    ArchiveStatus:
+      type: object
+      properties:
+        enabled:
+          type: boolean
+        from_ms:
+          type: integer
+          format: int64
+        to_ms:
+          type: integer
+          format: int64
+        gaps:
+          type: integer
+          format: int32
     ClusterSummary:
       type: object
       properties:
@@ -2815,6 +3067,7 @@ components:
         reason:
           type: string
     Keyspace:
+      type: object
       required:
       - name
       - revision
@@ -2822,7 +3075,6 @@ components:
       - quota_bytes
       - requests_per_s
       - full
-      type: object
       properties:
         name:
           type: string
@@ -2859,11 +3111,11 @@ components:
           format: int64
           description: Share of the apply time of all keyspaces in the last minute
     KeyspaceLimits:
+      type: object
       required:
       - name
       - quota_bytes
       - requests_per_s
-      type: object
       properties:
         name:
           type: string

@@ -18,6 +18,8 @@ spec:
     - {group: '', kind: Service}
     - {group: '', kind: ServiceAccount}
     - {group: apps, kind: ControllerRevision}
+    - {group: apps, kind: Deployment}
+    - {group: apps, kind: ReplicaSet}
     - {group: apps, kind: StatefulSet}
     - {group: batch, kind: CronJob}
     - {group: batch, kind: Job}

@@ -90,7 +90,12 @@ backup:
     # Copies each backup to the bucket that this Secret names (docs/operations/backup.md).
     enabled: false
     secret: ashlar-s3
-  # These apply to the restore Job, too.
+  continuous:
+    # An archiver that ships every write to that bucket, for point-in-time recovery (docs/operations/point-in-time.md).
+    enabled: false
+    # How far back a recovery can go. Defaults to 168h.
+    keep:
+  # These apply to the restore Job and the archiver, too.
   serviceAccount:
     # An account for the Jobs alone, to which a cloud identity can be bound. Otherwise they run as `store`.
     create: false

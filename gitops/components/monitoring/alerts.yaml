@@ -140,3 +140,17 @@ spec:
           annotations:
             summary: 'No backup is scheduled, and nobody has taken one lately'
             runbook: docs/operations/backup.md
+        - alert: AshlarArchiveOld
+          # an end in the future means that the archiver's clock has jumped
+          expr: 'abs(time() - max by (namespace) (ashlar_archive_end_timestamp_seconds > 0)) > 120'
+          labels: {severity: warning}
+          annotations:
+            summary: 'Continuous backup has archived nothing for two minutes'
+            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+        - alert: AshlarArchiveMissing
+          expr: 'max by (namespace) (ashlar_log_reserve_enabled) == 1 unless on (namespace) ashlar_archive_end_timestamp_seconds > 0'
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The stores expect an archiver, and none reports a recoverable period'
+            runbook: docs/operations/point-in-time.md#when-the-alerts-fire

@@ -36,3 +36,23 @@ patches:
             secretName: ashlar-tls
             defaultMode: 0444
             items: [{key: ca.crt, path: ca.crt}]
+  # likewise the archiver of the component backup/continuous
+  - target: {kind: Deployment, name: archiver}
+    patch: |
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
+        value: {name: ASHLAR_STORE_URL, value: 'https://store:8080'}
+      - op: add
+        path: /spec/template/spec/containers/0/env/-
+        value: {name: ASHLAR_CA_FILE, value: /etc/ashlar/tls/ca.crt}
+      - op: add
+        path: /spec/template/spec/containers/0/volumeMounts/-
+        value: {name: tls, mountPath: /etc/ashlar/tls, readOnly: true}
+      - op: add
+        path: /spec/template/spec/volumes/-
+        value:
+          name: tls
+          secret:
+            secretName: ashlar-tls
+            defaultMode: 0444
+            items: [{key: ca.crt, path: ca.crt}]

@@ -10,6 +10,9 @@
 {{- if and (or (.Values.restore).enabled ((.Values.backup).s3).enabled) (not (.Values.backup).enabled) }}
 {{- fail "restore.enabled and backup.s3.enabled need backup.enabled=true" }}
 {{- end }}
+{{- if and ((.Values.backup).continuous).enabled (not ((.Values.backup).s3).enabled) }}
+{{- fail "backup.continuous.enabled needs backup.s3.enabled=true" }}
+{{- end }}
 {{- range $variable, $value := dict "ASHLAR_ETCD_PORT" "etcd.enabled" "ASHLAR_TLS_DIR" "tls.enabled" }}
 {{- if hasKey ($.Values.store.env | default dict) $variable }}
 {{- fail (printf "store.env.%s would lack its port or volume: set %s=true instead" $variable $value) }}

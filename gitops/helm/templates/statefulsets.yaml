@@ -27,6 +27,9 @@
 {{- $_ := set $env "ASHLAR_TLS_DIR" "/etc/ashlar/tls" }}
 {{- $_ := set $files "tls" "secret: {secretName: ashlar-tls, defaultMode: 0440}" }}
 {{- end }}
+{{- if and (eq $name "store") (($.Values.backup).continuous).enabled }}
+{{- $_ := set $env "ASHLAR_LOG_RESERVE" "true" }}
+{{- end }}
 {{- if $etcd }}
 {{- $_ := set $env "ASHLAR_ETCD_PORT" "2379" }}
 {{- $_ := set $env "ASHLAR_KEYSPACES_DIR" "/etc/ashlar/keyspaces" }}

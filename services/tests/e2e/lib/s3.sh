@@ -7,6 +7,7 @@ s3_up() { # sets S3_URL, S3_KEY_ID, S3_SECRET
   local address port=${S3_PORT:-8333}
   command -v "${WEED:-weed}" > /dev/null || die "no SeaweedFS: set WEED, or install seaweedfs from conda-forge"
   address=$(k get endpoints kubernetes -o 'jsonpath={.subsets[0].addresses[0].ip}') # this machine, as pods see it
+  rm -rf "$work/s3" # of an earlier drill
   mkdir -p "$work/s3"
   echo '{"identities": [{"name": "drill", "actions": ["Admin", "Read", "Write", "List"],
     "credentials": [{"accessKey": "drill", "secretKey": "secret"}]}]}' > "$work/s3.json"

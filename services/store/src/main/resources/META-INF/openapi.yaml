@@ -409,6 +409,92 @@ paths:
         '429': {$ref: '#/components/responses/later'}
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
+  /v1/archive:
+    put:
+      operationId: reportArchive
+      summary: For the archiver, which reports the recoverable period for the live view
+      tags: [cluster]
+      parameters:
+        - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
+        - {name: from, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'Start of the period, in milliseconds since 1970'}
+        - {name: to, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'End of the period'}
+        - {name: gaps, in: query, schema: {type: integer, minimum: 0, maximum: 2147483647}, description: 'Gaps within the period'}
+      responses:
+        '200':
+          description: The next heartbeat of this store has the period
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '429': {$ref: '#/components/responses/later'}
+  /v1/archive/marks/{shard}:
+    get:
+      operationId: archiveMark
+      summary: For the archiver, the last committed entry of a shard that this store leads
+      tags: [cluster]
+      parameters:
+        - {name: now, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'The clock of the archiver in milliseconds, which must not be 2 minutes ahead'}
+        - {name: shard, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
+      responses:
+        '200':
+          description: As docs/archive-format.md describes it
+          content:
+            application/octet-stream: {schema: {type: string, format: binary}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '429': {$ref: '#/components/responses/later'}
+        '500': {$ref: '#/components/responses/internal'}
+        '503': {$ref: '#/components/responses/unavailable'}
+  /v1/archive/entries/{shard}:
+    get:
+      operationId: archiveEntries
+      summary: For the archiver, a page of the committed entries of a replica on this store
+      tags: [cluster]
+      parameters:
+        - {name: shard, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
+        - {name: after, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'The index before the first entry'}
+        - {name: until, in: query, schema: {type: integer, minimum: 1, maximum: 9007199254740991}, description: 'The index of the last entry that is wanted'}
+      responses:
+        '200':
+          description: As docs/archive-format.md describes it
+          content:
+            application/octet-stream: {schema: {type: string, format: binary}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '410': {$ref: '#/components/responses/compacted'}
+        '429': {$ref: '#/components/responses/later'}
+        '500': {$ref: '#/components/responses/internal'}
+        '503': {$ref: '#/components/responses/unavailable'}
+  /v1/archive/checkpoints/{shard}:
+    get:
+      operationId: archiveCheckpoint
+      summary: For the archiver, a checkpoint of a replica on this store
+      tags: [cluster]
+      parameters:
+        - {name: shard, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 255}}
+        - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
+      responses:
+        '200':
+          description: As docs/archive-format.md describes it
+          content:
+            application/octet-stream: {schema: {type: string, format: binary}}
+        '400': {$ref: '#/components/responses/invalid'}
+        '401': {$ref: '#/components/responses/unauthenticated'}
+        '403': {$ref: '#/components/responses/forbidden'}
+        '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '429': {$ref: '#/components/responses/later'}
+        '500': {$ref: '#/components/responses/internal'}
+        '503': {$ref: '#/components/responses/unavailable'}
   /v1/revision:
     post:
       operationId: raiseRevision

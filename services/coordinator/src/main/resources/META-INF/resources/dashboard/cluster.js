@@ -38,6 +38,16 @@ function lastBackup() {
     : el('span', { className: 'state down' }, 'No backup is recorded in the events.');
 }
 
+/** The period of continuous backup; an end that is two minutes old is marked, as in the alert AshlarArchiveOld. */
+function archivePeriod({ archive }) {
+  if (!archive?.enabled) return '';
+  if (!archive.to_ms) return el('span', { className: 'state down' }, 'The archiver has reported no recoverable period.');
+  const time = ms => new Date(ms).toLocaleString();
+  const gaps = archive.gaps ? `, with ${archive.gaps} ${archive.gaps === 1 ? 'gap' : 'gaps'}` : '';
+  return el('span', { className: Date.now() - archive.to_ms >= 120_000 ? 'state down' : '' },
+    `Continuous backup can recover from ${time(archive.from_ms)} to ${time(archive.to_ms)}${gaps}.`);
+}
+
 async function askFormat() {
   format = await json('/v1/finalize').then(answer => answer.state, () => '');
 }
@@ -62,6 +72,7 @@ function sections(view, problems) {
     button('Finalize…', () => finalize().then(askFormat), { id: 'finalize', hidden: NEWEST.test(format) }),
     el('h2', {}, 'Backup'),
     el('p', { id: 'last-backup' }, lastBackup()),
+    el('p', { id: 'archive', hidden: !view.archive?.enabled }, archivePeriod(view)),
     el('p', {}, 'The command ', el('code', {}, 'ashlar backup FILE'), ' saves all keys while the cluster serves; ',
       el('code', {}, 'ashlar restore FILE'), ' brings them back.'),
     el('p', { className: 'soft' }, `Cluster ${view.cluster_id}, map ${view.map_epoch}, seen by ${view.source}`),

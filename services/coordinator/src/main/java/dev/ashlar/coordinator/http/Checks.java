@@ -72,7 +72,8 @@ final class Checks {
                 beat.logPosition(),
                 beat.load(),
                 beat.firstNotice(),
-                beat.rollout() == null ? null : valid(beat.rollout()));
+                beat.rollout() == null ? null : valid(beat.rollout()),
+                beat.archive());
     }
 
     private static RolloutTarget valid(RolloutTarget target) {

@@ -8,6 +8,7 @@ import jakarta.inject.Inject;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
@@ -67,7 +68,8 @@ public class ClusterAnswer {
                 health.problems(),
                 access.isOn(),
                 Timeline.NONE,
-                leading.isPresent() ? Summaries.of(shards, stores, coordinators, health, phases) : ClusterSummary.NONE);
+                leading.isPresent() ? Summaries.of(shards, stores, coordinators, health, phases) : ClusterSummary.NONE,
+                ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE));
     }
 
     /** A follower knows the map but not who is alive. */

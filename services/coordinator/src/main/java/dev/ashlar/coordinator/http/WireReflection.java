@@ -5,6 +5,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.AdminAnswer;
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
@@ -84,6 +85,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             ReplicaRecord.class,
             ReplicaReport.class,
             RolloutTarget.class,
+            ArchiveStatus.class,
             Settings.class,
             ShardFormat.class,
             ShardInfo.class,

@@ -100,7 +100,8 @@ public final class Observations {
                         readySinceMs(beat, series, nowMs),
                         diskTroubleMs(beat, series, nowMs),
                         beat.load(),
-                        beat.rollout()));
+                        beat.rollout(),
+                        beat.archive()));
         replicas.values().forEach(report -> {
             recordLeader(state, report, nowMs);
             recordMembers(report);

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.membership;
 import java.util.List;
 import java.util.Map;
 
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.RolloutTarget;
@@ -25,6 +26,7 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  *     snapshot, by alarm
  * @param load null from a version that does not report it
  * @param rollout null when the store does not know its StatefulSet
+ * @param archive null when the store expects no archiver
  */
 public record StoreSeen(
         long incarnation,
@@ -40,7 +42,8 @@ public record StoreSeen(
         long readySinceMs,
         Map<String, Long> diskTroubleMs,
         StoreLoad load,
-        RolloutTarget rollout) {
+        RolloutTarget rollout,
+        ArchiveStatus archive) {
     /** Alarm of a store whose disk is full: it refuses writes. */
     static final String DISK_FULL = "disk_full";
 
@@ -83,6 +86,7 @@ public record StoreSeen(
                 readiness,
                 readySinceMs,
                 diskTroubleMs,
+                null,
                 null,
                 null);
     }

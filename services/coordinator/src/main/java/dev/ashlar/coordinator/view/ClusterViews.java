@@ -1,8 +1,10 @@
 package dev.ashlar.coordinator.view;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.ShardInfo;
@@ -26,6 +28,14 @@ public final class ClusterViews {
         return state.shards().values().stream()
                 .map(shard -> shard(shard, observed.leader(shard.shard(), nowMs)))
                 .toList();
+    }
+
+    /** The newest report of the archiver that a running store has. Empty when no store expects an archiver. */
+    public static Optional<ArchiveStatus> archive(Observed observed, long nowMs) {
+        return observed.stores().values().stream()
+                .filter(store -> store.freshAt(nowMs) && store.archive() != null)
+                .map(StoreSeen::archive)
+                .max(Comparator.comparingLong(ArchiveStatus::toMs));
     }
 
     private static ShardInfo shard(ShardRecord shard, Optional<LeaderSeen> leader) {

@@ -168,6 +168,7 @@ class CoordinatorAloneTest {
                         0,
                         null,
                         firstNumber,
+                        null,
                         null));
         await().atMost(60, SECONDS)
                 .until(() -> noticed().contains(events.getLast().kind()));

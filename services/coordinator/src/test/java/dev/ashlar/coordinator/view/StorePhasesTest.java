@@ -178,6 +178,7 @@ class StorePhasesTest {
                         0,
                         LOAD,
                         0,
+                        null,
                         null),
                 atMs);
     }

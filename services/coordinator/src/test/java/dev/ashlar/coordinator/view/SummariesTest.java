@@ -187,7 +187,8 @@ class SummariesTest {
                         0,
                         null,
                         0,
-                        target),
+                        target,
+                        null),
                 NOW);
     }
 

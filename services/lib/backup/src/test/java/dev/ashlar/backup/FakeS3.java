@@ -33,7 +33,7 @@ public final class FakeS3 implements AutoCloseable {
     public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
     /** The parts of uploads that are neither complete nor aborted. */
     public final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentHashMap<>();
-    /** The next fault of an operation: list, create, part, complete, header or get. Each happens once. */
+    /** The next fault of an operation: list, put, create, part, complete, header or get. Each happens once. */
     public final Map<String, Fault> faults = new ConcurrentHashMap<>();
 
     public final List<String> authorizations = new CopyOnWriteArrayList<>();
@@ -87,7 +87,7 @@ public final class FakeS3 implements AutoCloseable {
         String operation =
                 switch (exchange.getRequestMethod()) {
                     case "POST" -> query.containsKey("uploads") ? "create" : "complete";
-                    case "PUT" -> "part";
+                    case "PUT" -> query.containsKey("partNumber") ? "part" : "put";
                     case "DELETE" -> query.containsKey("uploadId") ? "abort" : "delete";
                     case "HEAD" -> "head";
                     default ->
@@ -108,6 +108,10 @@ public final class FakeS3 implements AutoCloseable {
                         "<InitiateMultipartUploadResult><UploadId>1</UploadId></InitiateMultipartUploadResult>");
             }
             case "part" -> part(exchange, key, Integer.parseInt(query.get("partNumber")), body);
+            case "put" -> {
+                objects.put(key, body);
+                send(exchange, 200, "");
+            }
             case "complete" -> {
                 ByteArrayOutputStream whole = new ByteArrayOutputStream();
                 uploads.remove(key).values().forEach(whole::writeBytes);
@@ -137,8 +141,12 @@ public final class FakeS3 implements AutoCloseable {
 
     private void list(HttpExchange exchange, Map<String, String> query) throws IOException {
         String prefix = query.get("prefix");
-        List<String> page = objects.tailMap(query.getOrDefault("continuation-token", ""), false).keySet().stream()
-                .filter(key -> key.startsWith(prefix) && key.indexOf('/', prefix.length()) < 0)
+        List<String> page = objects
+                .tailMap(query.getOrDefault("continuation-token", query.getOrDefault("start-after", "")), false)
+                .keySet()
+                .stream()
+                .filter(key -> key.startsWith(prefix)
+                        && (!query.containsKey("delimiter") || key.indexOf('/', prefix.length()) < 0))
                 .limit(2)
                 .toList();
         StringBuilder xml = new StringBuilder("<ListBucketResult>");

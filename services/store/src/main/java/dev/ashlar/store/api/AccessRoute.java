@@ -55,6 +55,10 @@ public class AccessRoute {
             // The answer has the keyspaces that the token is for.
             .anyToken("GET HEAD", "/v1/keyspaces")
             .admin("GET HEAD", "/v1/backup")
+            .admin("PUT", "/v1/archive")
+            .admin("GET", "/v1/archive/marks/{shard}")
+            .admin("GET", "/v1/archive/entries/{shard}")
+            .admin("GET", "/v1/archive/checkpoints/{shard}")
             .admin("POST", "/v1/revision")
             .admin("PUT POST", "/v1/restore")
             .admin("PUT DELETE POST", "/v1/keyspaces/{name}")

@@ -1,6 +1,7 @@
 package dev.ashlar.store.api;
 
 import java.util.Objects;
+import java.util.regex.Pattern;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -29,6 +30,8 @@ import dev.ashlar.store.audit.KeySpan;
  */
 @Singleton
 class RequestRecorder {
+    private static final Pattern ARCHIVER = Pattern.compile("/v1/archive(/(marks|entries|checkpoints)/\\d+)?");
+
     private final RequestMetrics metrics;
     private final AccessLog accessLog;
     private final Access access;
@@ -48,7 +51,7 @@ class RequestRecorder {
         boolean isShort =
                 kind.isShort() && (request.query() == null || !request.query().contains("wait="));
         routing.addHeadersEndHandler(head -> {
-            if (!isFromPeer(request, path)) {
+            if (!isInternal(request, path)) {
                 metrics.answered(kind, request.response().getStatusCode(), System.nanoTime() - startNanos, isShort);
             }
         });
@@ -58,13 +61,20 @@ class RequestRecorder {
         routing.next();
     }
 
-    /** Valid only once the access filter has seen the request. A refused request is always a client's. */
-    private static boolean isFromPeer(HttpServerRequest request, String path) {
+    /**
+     * Whether a request is a peer's or the archiver's, whose search for leaders must not count as failures of the cluster.
+     * Valid only once the access filter has seen the request. A refused request is always a client's.
+     */
+    private static boolean isInternal(HttpServerRequest request, String path) {
         int status = request.response().getStatusCode();
-        return (path.startsWith("/internal/") || request.headers().contains(Headers.FORWARDED))
-                && status != 401
-                && status != 403
+        boolean isPeer = (path.startsWith("/internal/") || request.headers().contains(Headers.FORWARDED))
                 && AccessFilter.isPeer(request);
+        return (isPeer || isOfArchiver(path)) && status != 401 && status != 403;
+    }
+
+    /** A path that the router would fold, such as {@code /v1/archive/../txn}, is a client's. */
+    private static boolean isOfArchiver(String path) {
+        return path.startsWith("/v1/archive") && ARCHIVER.matcher(path).matches();
     }
 
     /** Also logs a request whose client disconnects before the response: a write may have been applied all the same. */
@@ -83,14 +93,14 @@ class RequestRecorder {
                 name -> Objects.requireNonNullElse(request.getHeader(name), ""));
         ChannelFuture closed = ((ConnectionBase) request.connection()).channel().closeFuture();
         ChannelFutureListener canceled = gone -> {
-            if (!isFromPeer(request, path)) {
+            if (!isInternal(request, path)) {
                 accessLog.write(logged, "", Outcome.CANCELED.label(), System.nanoTime() - startNanos);
             }
         };
         closed.addListener(canceled);
         routing.addHeadersEndHandler(head -> {
             closed.removeListener(canceled);
-            if (!closed.isDone() && !isFromPeer(request, path)) {
+            if (!closed.isDone() && !isInternal(request, path)) {
                 int status = request.response().getStatusCode();
                 accessLog.write(
                         logged, Integer.toString(status), Outcome.of(status).label(), System.nanoTime() - startNanos);

@@ -2,25 +2,31 @@ package dev.ashlar.store.backup;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
+import dev.ashlar.backup.archive.ArchiveException;
+import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.error.ApiException;
 
 /**
- * The store's program with the arguments {@code recover --from DIR [--from DIR...] FILE}: makes a backup of disks and
- * ends, without a server. So that the image that is on every node is all that a recovery needs.
+ * The store's program with the argument {@code recover}: makes a backup from disks or from an archive, and ends without a
+ * server. So the image that is on every node is all that a recovery needs.
  */
 public final class RecoverCommand {
-    private static final String WORD = "recover";
+    static final String WORD = "recover";
+
+    private static final int AGAIN = 1;
 
     private static final int USAGE = 2;
     private static final int REFUSED = 3;
@@ -38,30 +44,41 @@ public final class RecoverCommand {
         return arguments.length > 0 && arguments[0].equals(WORD);
     }
 
-    /** Runs; gives the exit code: 0 done, 2 wrong arguments, 3 refused. */
-    public static int run(String[] arguments, PrintStream err) {
-        List<Path> disks = new ArrayList<>();
-        List<Path> outputs = new ArrayList<>();
-        for (int i = 1; i < arguments.length; i++) {
-            if (arguments[i].equals("--from") && i + 1 < arguments.length) {
-                disks.add(Path.of(arguments[++i]));
-            } else {
-                outputs.add(Path.of(arguments[i]));
-            }
-        }
-        if (disks.isEmpty() || outputs.size() != 1) {
-            err.println("usage: recover --from DIR [--from DIR...] FILE");
+    /**
+     * Runs the command, and returns its exit code: 0 done, 2 wrong arguments, 3 refused. The Job ends with 1 when another
+     * attempt may succeed.
+     */
+    public static int run(String[] words, Map<String, String> environment, PrintStream out, PrintStream err) {
+        Optional<RecoverArguments> parsed =
+                RecoverArguments.parse(List.of(words).subList(1, words.length));
+        if (parsed.isEmpty()) {
+            err.println(RecoverArguments.USAGE);
             return USAGE;
         }
+        RecoverArguments arguments = parsed.get();
         try {
-            List<ShardSummary> shards = new Recovery(JSON, WORD, err::println).run(disks, outputs.getFirst());
-            err.println(outputs.getFirst() + ": "
-                    + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()
-                    + " shards. Writes that had not reached these disks are missing.");
+            if (arguments.isOfArchive()) {
+                new ArchiveCommand(arguments, out, err).run(environment);
+            } else {
+                fromDisks(
+                        arguments.sources().stream().map(Path::of).toList(),
+                        arguments.output().orElseThrow(),
+                        err);
+            }
             return 0;
-        } catch (IOException | StartRefusedException | ApiException refused) {
-            err.println("recover: " + refused.getMessage());
-            return REFUSED;
+        } catch (IOException | StartRefusedException | ApiException failed) {
+            err.println("recover: " + (failed instanceof AccessDeniedException ? "permission denied: " : "")
+                    + failed.getMessage());
+            boolean mayPass =
+                    failed instanceof IOException io && !(io instanceof ArchiveException) && !Bucket.isDenied(io);
+            return arguments.isJob() && mayPass ? AGAIN : REFUSED;
         }
+    }
+
+    private static void fromDisks(List<Path> disks, Path output, PrintStream err) throws IOException {
+        List<ShardSummary> shards = new Recovery(JSON, WORD, err::println).run(disks, output);
+        err.println(
+                output + ": " + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()
+                        + " shards. Writes that had not reached these disks are missing.");
     }
 }

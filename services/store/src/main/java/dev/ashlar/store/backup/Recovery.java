@@ -1,13 +1,8 @@
 package dev.ashlar.store.backup;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +64,7 @@ public final class Recovery {
      * @throws IOException says what is wrong; the output does not exist then
      */
     public List<ShardSummary> run(List<Path> disks, Path output) throws IOException {
-        if (Files.exists(output)) {
-            throw new IOException(output + " exists already; nothing was done");
-        }
+        BackupOutput.checkAbsent(output);
         Path parent = output.toAbsolutePath().getParent();
         Path scratch = Files.createTempDirectory(parent, "recover-");
         List<DataDirectory> locked = new ArrayList<>();
@@ -125,25 +118,12 @@ public final class Recovery {
             throw new IOException("shards " + missing + " of " + map.shards()
                     + " are on none of these disks: name further disks with --from; nothing was written");
         }
-        Path part = output.resolveSibling(output.getFileName() + ".part");
-        try {
-            List<ShardSummary> summaries;
-            try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(part), 1 << 20)) {
-                BackupWriter backup = new BackupWriter(
-                        file, new BackupHeader(map.clusterId(), System.currentTimeMillis(), version, map.shards()));
-                for (int shard = 0; shard < map.shards(); shard++) {
-                    shard(shard, found.get(shard), resources, backup);
-                }
-                summaries = backup.finish();
+        BackupHeader header = new BackupHeader(map.clusterId(), System.currentTimeMillis(), version, map.shards());
+        return BackupOutput.write(output, header, backup -> {
+            for (int shard = 0; shard < map.shards(); shard++) {
+                shard(shard, found.get(shard), resources, backup);
             }
-            try (FileChannel synced = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                synced.force(true);
-            }
-            Files.move(part, output, StandardCopyOption.ATOMIC_MOVE);
-            return summaries;
-        } finally {
-            Files.deleteIfExists(part);
-        }
+        });
     }
 
     /** The copies of each shard on the disks. */

@@ -11,11 +11,9 @@ import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 
-import dev.ashlar.common.Limits;
-
 /**
  * The body of a response as a stream that blocks: no more than a few chunks wait to be sent. For one platform thread,
- * never an event loop. A client that takes nothing for {@link Limits#STALLED_BACKUP_MS}, or goes away, ends it with an
+ * never an event loop. A client that takes nothing for too long, or goes away, ends it with an
  * {@link IOException}.
  */
 final class ResponseStream extends OutputStream {
@@ -25,6 +23,7 @@ final class ResponseStream extends OutputStream {
     private final HttpServerResponse response;
     private final Context context;
     private final LongConsumer pace;
+    private final long stallMs;
     private final Semaphore room = new Semaphore(CHUNKS_IN_FLIGHT_MAX);
     private volatile String broken = "";
     private Buffer pending = Buffer.buffer(CHUNK_BYTES);
@@ -34,8 +33,10 @@ final class ResponseStream extends OutputStream {
      * On the event loop of the response.
      *
      * @param pace receives the size of each chunk on the writing thread, and may wait in order to limit the rate
+     * @param stallMs how long the client may read nothing
      */
-    ResponseStream(HttpServerResponse response, Context context, LongConsumer pace) {
+    ResponseStream(HttpServerResponse response, Context context, LongConsumer pace, long stallMs) {
+        this.stallMs = stallMs;
         this.pace = pace;
         this.response = response;
         this.context = context;
@@ -72,8 +73,8 @@ final class ResponseStream extends OutputStream {
     private void send() throws IOException {
         pace.accept(pending.length());
         try {
-            if (!room.tryAcquire(Limits.STALLED_BACKUP_MS, TimeUnit.MILLISECONDS)) {
-                throw new IOException("the client has read nothing for " + Limits.STALLED_BACKUP_MS / 1_000 + " s");
+            if (!room.tryAcquire(stallMs, TimeUnit.MILLISECONDS)) {
+                throw new IOException("the client has read nothing for " + stallMs / 1_000 + " s");
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();

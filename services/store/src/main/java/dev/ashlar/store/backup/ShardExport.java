@@ -211,7 +211,7 @@ public final class ShardExport {
     }
 
     /** Fails before anything was written when only a part of a backup is there. */
-    private static void checkThatNoneIsRestored(KvView view, KeyspaceList keyspaces) throws IOException {
+    static void checkThatNoneIsRestored(KvView view, KeyspaceList keyspaces) throws IOException {
         if (view.isClosed()) {
             throw partlyRestored();
         }

@@ -24,6 +24,7 @@ import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.raft.Scope;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.LeaderWait;
@@ -117,12 +118,17 @@ public class ShardSections {
     }
 
     private static KvView led(Replica replica) throws IOException {
+        confirm(replica, Scope.ALL);
+        return replica.kv().view();
+    }
+
+    /** Waits for a read barrier. Fails with {@code no_leader} when the leadership cannot be confirmed. */
+    static void confirm(Replica replica, int scope) throws IOException {
         CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
-        replica.group().readBarrier(() -> confirmed.complete(true), failure -> confirmed.complete(false));
+        replica.group().readBarrier(scope, () -> confirmed.complete(true), failure -> confirmed.complete(false));
         if (!await(confirmed, replica.shard())) {
             throw LeaderWait.noLeader(replica.shard(), "leadership could not be confirmed");
         }
-        return replica.kv().view();
     }
 
     private RemoteSection remote(int shard, boolean compact) throws IOException {

@@ -164,6 +164,10 @@ public interface StoreConfig {
     /** Maximum rate at which a store sends one backup, in bytes per second. Default: no limit. */
     OptionalLong backupBytesPerSecond();
 
+    /** Whether the log keeps applied entries for the archiver, within the log's target of eight segments. */
+    @WithDefault("false")
+    boolean logReserve();
+
     /**
      * Threads that serve connections. Default: by the number of processors. Read from the environment only, see
      * {@link EventLoops}.

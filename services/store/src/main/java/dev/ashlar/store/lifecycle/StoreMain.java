@@ -43,7 +43,7 @@ public class StoreMain implements QuarkusApplication {
             System.exit(RetiredJobs.run(args));
         }
         if (RecoverCommand.isAsked(args)) {
-            System.exit(RecoverCommand.run(args, System.err));
+            System.exit(RecoverCommand.run(args, System.getenv(), System.out, System.err));
         }
         ConnectionGuard.install();
         ApiProperties.of(System.getenv()).forEach(System::setProperty);

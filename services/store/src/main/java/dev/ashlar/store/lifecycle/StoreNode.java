@@ -34,6 +34,7 @@ import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.etcd.EtcdPort;
 import dev.ashlar.store.http.ConnectionDrain;
+import dev.ashlar.store.membership.ArchiveReport;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.membership.OwnStop;
@@ -76,6 +77,7 @@ public class StoreNode {
     private final EtcdPort etcd;
     private final RecentLoad load;
     private final SyncLatency syncs;
+    private final ArchiveReport archive;
     private volatile boolean draining;
     private volatile int exitCode;
     private volatile DataDirectory directory;
@@ -98,7 +100,9 @@ public class StoreNode {
             OwnStop ownStop,
             EtcdPort etcd,
             RecentLoad load,
-            SyncLatency syncs) {
+            SyncLatency syncs,
+            ArchiveReport archive) {
+        this.archive = archive;
         this.syncs = syncs;
         this.load = load;
         this.config = config;
@@ -259,7 +263,7 @@ public class StoreNode {
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
                                 .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format())),
-                        false),
+                        config.logReserve()),
                 response.logPosition(),
                 response.soleVoters());
         replicas.onSync(syncs::record);
@@ -313,7 +317,8 @@ public class StoreNode {
                 diskFreeBytes(),
                 readiness.readiness(),
                 load.now(),
-                ownStop.rollout());
+                ownStop.rollout(),
+                archive.status());
     }
 
     /** Size of the files in the data directory, measured within the last minute. */

@@ -342,7 +342,8 @@ final class MembershipAgent implements AutoCloseable {
                 replicas.logPosition(),
                 stats.load(),
                 notices.firstNumber(),
-                stats.rollout().orElse(null));
+                stats.rollout().orElse(null),
+                stats.archive().orElse(null));
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);
         if (response.fenced()) {
             registration = new Registration(true, false, true, incarnation, coordinators.last(), "");

@@ -3,6 +3,7 @@ package dev.ashlar.store.membership;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.common.cluster.StoreLoad;
@@ -21,4 +22,5 @@ public record StoreStats(
         long diskFreeBytes,
         Readiness readiness,
         StoreLoad load,
-        Optional<RolloutTarget> rollout) {}
+        Optional<RolloutTarget> rollout,
+        Optional<ArchiveStatus> archive) {}

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 
 import dev.ashlar.common.cluster.AdminAnswer;
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
@@ -49,6 +50,7 @@ import dev.ashlar.common.cluster.Timeline;
             ReplicaInfo.class,
             ReplicaReport.class,
             RolloutTarget.class,
+            ArchiveStatus.class,
             ShardFormat.class,
             ShardInfo.class,
             StopRequest.class,

@@ -178,15 +178,7 @@ public class Replicas {
     public List<ReplicaCheck> checks() {
         List<ReplicaCheck> checks = new ArrayList<>();
         for (Replica replica : all()) {
-            ReplicaCheck last = verified.get(replica.shard());
-            boolean known = last != null && last.replica() == replica.local().replicaId();
-            checks.add(new ReplicaCheck(
-                    replica.shard(),
-                    replica.local().replicaId(),
-                    known ? last.index() : 0,
-                    known ? last.revision() : 0,
-                    known ? last.checksum() : "",
-                    replica.damage()));
+            checks.add(lastCheck(replica));
         }
         RaftHost running = host;
         if (running != null) {
@@ -197,6 +189,16 @@ public class Replicas {
                 .limit(Math.max(0, Limits.SHARDS_MAX - checks.size()))
                 .forEach(left -> checks.add(unverified(left.shard(), left.replica(), "")));
         return checks;
+    }
+
+    /** The last verification of a replica that runs, and its damage. */
+    public ReplicaCheck lastCheck(Replica replica) {
+        ReplicaCheck last = verified.get(replica.shard());
+        long number = replica.local().replicaId();
+        return last != null && last.replica() == number
+                ? new ReplicaCheck(
+                        replica.shard(), number, last.index(), last.revision(), last.checksum(), replica.damage())
+                : unverified(replica.shard(), number, replica.damage());
     }
 
     private static ReplicaCheck unverified(int shard, long replica, String damage) {

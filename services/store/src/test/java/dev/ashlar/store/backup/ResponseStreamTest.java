@@ -27,7 +27,7 @@ class ResponseStreamTest {
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(request -> {
                     ResponseStream out = new ResponseStream(
-                            request.response().setChunked(true), vertx.getOrCreateContext(), paced::add);
+                            request.response().setChunked(true), vertx.getOrCreateContext(), paced::add, 60_000);
                     vertx.executeBlocking(() -> {
                         for (int i = 0; i < 5; i++) {
                             out.write(new byte[40_000]);

@@ -9,6 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 import dev.ashlar.bench.LoadRun;
+import dev.ashlar.measure.archive.ContinuousBackup;
 import dev.ashlar.measure.compare.Compare;
 import dev.ashlar.measure.figure.BesideJvm;
 import dev.ashlar.measure.figure.Idle;
@@ -28,6 +29,7 @@ import dev.ashlar.measure.large.LargeData;
             BesideJvm.class,
             ManyKeyspaces.class,
             LargeData.class,
+            ContinuousBackup.class,
             Publish.class
         },
         description = "Put load on a running cluster and report throughput, latency and CPU.")

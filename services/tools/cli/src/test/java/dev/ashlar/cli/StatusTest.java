@@ -4,6 +4,8 @@ import java.util.Map;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -64,6 +66,23 @@ class StatusTest {
         try (FakeStore restarting = new FakeStore().answers(200, view)) {
             assertThat(Ran.ashlar("status", "-e", restarting.url()).out())
                     .isEqualTo(plain.replace("problems:", "summary: store-1 is restarting.\n\nproblems:"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "0|the archiver has reported no recoverable period",
+                "61900|recoverable from 1970-01-01T00:00:02Z to 1970-01-01T00:01:01Z \\(\\d+ s ago\\), 2 gaps"
+            })
+    void theArchiveHasALineWithTimesThatCanBeRecovered(long toMs, String line) {
+        String view = CLUSTER.replace(
+                "\"stores\":",
+                "\"archive\":{\"enabled\":true,\"from_ms\":1100,\"to_ms\":" + toMs + ",\"gaps\":2},\"stores\":");
+
+        try (FakeStore archived = new FakeStore().answers(200, view)) {
+            assertThat(Ran.ashlar("status", "-e", archived.url()).out()).containsPattern("\narchive: " + line + "\n");
         }
     }
 

@@ -1,33 +1,45 @@
 package dev.ashlar.backup.job;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** Entry point of the Jobs: {@code backup DIRECTORY} and {@code restore PATH}. Wrong arguments end with exit code 2. */
+/**
+ * Entry point of the Jobs and the archiver: {@code backup DIRECTORY}, {@code restore PATH} and {@code archive}. Wrong
+ * arguments end with exit code 2.
+ */
 public final class JobCommand {
     private static final int EXIT_USAGE = 2;
     private static final String BACKUP = "backup";
     private static final String RESTORE = "restore";
+    private static final String ARCHIVE = "archive";
 
     private JobCommand() {}
 
     /** Whether the arguments of the process name a Job; without one the store starts. */
     public static boolean isAsked(String... args) {
-        return args.length > 0 && (args[0].equals(BACKUP) || args[0].equals(RESTORE));
+        return args.length > 0 && List.of(BACKUP, RESTORE, ARCHIVE).contains(args[0]);
     }
 
     /** Runs the command and returns the exit code of the process. */
     public static int run(String[] args, Map<String, String> environment) {
-        if (args.length != 2) {
-            System.err.println("usage: backup DIRECTORY, or restore PATH");
+        if (args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
+            System.err.println("usage: backup DIRECTORY, restore PATH, or archive");
             return EXIT_USAGE;
         }
-        // Quarkus never starts here, and its log handler would queue the SDK's debug records until it overflows.
+        quietLogs();
+        return switch (args[0]) {
+            case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
+            case RESTORE -> RestoreJob.run(Path.of(args[1]), environment);
+            default -> ArchiveJob.run(environment);
+        };
+    }
+
+    /** For commands that never start Quarkus, whose log handler would queue debug records until it overflows. */
+    public static void quietLogs() {
+        Logger.getLogger("").setLevel(Level.WARNING);
         Logger.getLogger("software.amazon.awssdk").setLevel(Level.WARNING);
-        return args[0].equals(BACKUP)
-                ? BackupJob.run(Path.of(args[1]), environment)
-                : RestoreJob.run(Path.of(args[1]), environment);
     }
 }

@@ -1,18 +1,22 @@
 package dev.ashlar.backup.job;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.ashlar.backup.archiver.ArchiverSettings;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.backup.s3.S3Location;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.Tls;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.query.Durations;
 
 /** The environment variables of the Jobs, which docs/settings.md lists. */
 record JobSettings(Map<String, String> environment) {
@@ -26,6 +30,10 @@ record JobSettings(Map<String, String> environment) {
     }
 
     ApiClient stores() throws IOException {
+        return ApiClient.patient(connection());
+    }
+
+    Connection connection() throws IOException {
         Optional<String> token = text("ASHLAR_TOKEN");
         Optional<String> tokenFile = text("ASHLAR_TOKEN_FILE");
         if (token.isEmpty() && tokenFile.isPresent()) {
@@ -35,11 +43,11 @@ record JobSettings(Map<String, String> environment) {
                 throw new InvalidException("ASHLAR_TOKEN_FILE cannot be read: " + unreadable);
             }
         }
-        return ApiClient.patient(new Connection(
+        return new Connection(
                 Endpoints.parse(text("ASHLAR_STORE_URL").orElse("http://store:8080")),
                 token,
                 text("ASHLAR_CA_FILE").map(Tls::trusting),
-                timeout()));
+                timeout());
     }
 
     /** How long each request is retried while the cluster is unavailable. */
@@ -53,6 +61,28 @@ record JobSettings(Map<String, String> environment) {
 
     int keptInBucket() throws InvalidException {
         return positive("ASHLAR_S3_KEEP", 30);
+    }
+
+    ArchiverSettings archiver() throws InvalidException {
+        int port = positive("ASHLAR_MANAGEMENT_PORT", 9000);
+        if (port > 65_535) {
+            throw new InvalidException("ASHLAR_MANAGEMENT_PORT is not a port: " + port);
+        }
+        return new ArchiverSettings(
+                duration("ASHLAR_ARCHIVE_UPLOAD_EVERY", "10s", Duration.ofMinutes(1)),
+                duration("ASHLAR_ARCHIVE_BASE_EVERY", "24h", Duration.ofDays(30)),
+                duration("ASHLAR_ARCHIVE_KEEP", "168h", Duration.ofDays(3_650)),
+                new InetSocketAddress(text("ASHLAR_MANAGEMENT_HOST").orElse("0.0.0.0"), port));
+    }
+
+    /** A duration in whole seconds, from one second on. */
+    private Duration duration(String name, String otherwise, Duration max) throws InvalidException {
+        try {
+            return Duration.ofSeconds(
+                    Durations.parseMs(name, text(name).orElse(otherwise), 1_000, max.toMillis()) / 1_000);
+        } catch (ApiException wrong) {
+            throw new InvalidException(wrong.getMessage());
+        }
     }
 
     boolean separatesApis() {

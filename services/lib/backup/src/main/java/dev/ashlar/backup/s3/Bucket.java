@@ -10,22 +10,28 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
+import software.amazon.awssdk.utils.Md5Utils;
 
 import dev.ashlar.backup.file.StoredBackup;
 
-/** The backups in one folder of a bucket. The SDK retries failed requests; what remains is an {@link IOException}. */
+/** The objects in one folder of a bucket. The SDK retries failed requests; what remains is an {@link IOException}. */
 public final class Bucket implements AutoCloseable {
     private static final Duration STALL = Duration.ofSeconds(60);
     /** Covers the header of a backup, which has its time. */
     private static final String HEADER_RANGE = "bytes=0-1023";
 
+    private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
 
     private final S3Client s3;
@@ -118,6 +124,75 @@ public final class Bucket implements AutoCloseable {
             Files.copy(file, upload);
             upload.complete();
         }
+    }
+
+    /** Uploads an object in one request. */
+    public void put(String name, byte[] bytes) throws IOException {
+        call(
+                name,
+                () -> s3.putObject(
+                        request -> request.bucket(location.bucket())
+                                .key(location.folder() + name)
+                                .contentMD5(Md5Utils.md5AsBase64(bytes))
+                                .overrideConfiguration(limits -> limits.apiCallAttemptTimeout(STALL)),
+                        RequestBody.fromContentProvider(
+                                () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream")));
+    }
+
+    /** The first bytes of an object; empty if it does not exist. A download that fails is retried. */
+    public Optional<byte[]> read(String name, int bytesMax) throws IOException {
+        return download(name, (response, body) -> {
+            byte[] bytes = body.readNBytes(bytesMax);
+            if (bytes.length < Math.min(bytesMax, response.contentLength())) {
+                throw new IOException("the download ended early");
+            }
+            return bytes;
+        });
+    }
+
+    /** The content of an object as it arrives; empty if it does not exist. A download that ends early throws. */
+    public Optional<InputStream> stream(String name) throws IOException {
+        return download(name, ResponseTransformer.<GetObjectResponse>toInputStream())
+                .map(body -> new CompleteStream(body, body.response().contentLength()));
+    }
+
+    private <T> Optional<T> download(String name, ResponseTransformer<GetObjectResponse, T> reader) throws IOException {
+        try {
+            return Optional.of(
+                    s3.getObject(request -> request.bucket(location.bucket()).key(location.folder() + name), reader));
+        } catch (NoSuchKeyException missing) {
+            return Optional.empty();
+        } catch (SdkException failed) {
+            throw failure(address(name), failed);
+        }
+    }
+
+    /** Receives the name of an object, and returns whether the listing continues. */
+    @FunctionalInterface
+    public interface KeyVisitor {
+        boolean visit(String name) throws IOException;
+    }
+
+    /** Visits the objects with a prefix in the order of their names, one page in memory. {@code after} may be empty. */
+    public void forEachKey(String prefix, String after, KeyVisitor visitor) throws IOException {
+        String folder = location.folder();
+        try {
+            for (S3Object object : s3.listObjectsV2Paginator(request -> request.bucket(location.bucket())
+                            .prefix(folder + prefix)
+                            .startAfter(after.isEmpty() ? null : folder + after))
+                    .contents()) {
+                if (!visitor.visit(object.key().substring(folder.length()))) {
+                    return;
+                }
+            }
+        } catch (SdkException failed) {
+            throw failure(address(prefix), failed);
+        }
+    }
+
+    /** Whether a failure of this class is a refusal of the credentials. */
+    public static boolean isDenied(IOException failure) {
+        return failure.getCause() instanceof S3Exception refused && refused.statusCode() == FORBIDDEN;
     }
 
     /** Copies an object into a file. A download that fails leaves no file. */

@@ -18,11 +18,13 @@ public record ClusterView(
         List<String> problems,
         boolean auth,
         Timeline timeline,
-        ClusterSummary summary) {
+        ClusterSummary summary,
+        ArchiveStatus archive) {
 
     public ClusterView {
         timeline = timeline == null ? Timeline.NONE : timeline;
         summary = summary == null ? ClusterSummary.NONE : summary;
+        archive = archive == null ? ArchiveStatus.NONE : archive;
     }
 
     /** A view without a summary. */
@@ -50,6 +52,7 @@ public record ClusterView(
                 problems,
                 auth,
                 timeline,
+                null,
                 null);
     }
 
@@ -66,6 +69,7 @@ public record ClusterView(
                 problems,
                 auth,
                 other,
-                summary);
+                summary,
+                archive);
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param firstNotice sequence number of the first of {@code notices} in this process, from 1; 0 from an older version
  * @param rollout null outside Kubernetes, and from an older version
+ * @param archive null when the store expects no archiver, and from an older version
  */
 public record HeartbeatRequest(
         String name,
@@ -28,7 +29,8 @@ public record HeartbeatRequest(
         long logPosition,
         StoreLoad load,
         long firstNotice,
-        RolloutTarget rollout) {
+        RolloutTarget rollout,
+        ArchiveStatus archive) {
     /** Heartbeat without a load. */
     public HeartbeatRequest(
             String name,
@@ -62,6 +64,7 @@ public record HeartbeatRequest(
                 logPosition,
                 null,
                 0,
+                null,
                 null);
     }
 

@@ -133,6 +133,10 @@ final class ApiRows {
             // The cluster
             step("GET", "/v1/cluster", "", "200", "\"shards\":"),
             step("GET", "/v1/backup", "", "200", ""),
+            step("PUT", "/v1/archive", "", "400 invalid_argument", "cluster"),
+            step("GET", "/v1/archive/marks/0?cluster=c", "", "409 conflict", "ASHLAR_LOG_RESERVE"),
+            step("GET", "/v1/archive/entries/0?cluster=c&no=1", "", "400 invalid_argument", "no"),
+            step("GET", "/v1/archive/checkpoints/0?cluster=c", "", "409 conflict", "ASHLAR_LOG_RESERVE"),
             step("POST", "/v1/revision", "", "400 invalid_argument", "revision"),
             step("PUT", "/v1/restore?no=1", "", "400 invalid_argument", "no"),
             step("POST", "/v1/restore?no=1", "", "400 invalid_argument", "no"),

@@ -83,15 +83,29 @@ public final class AshlarCli {
 
     /** Runs a command of the Kubernetes Jobs, as the image of the store does. */
     static Ran runJob(Map<String, String> environment, Object... arguments) {
+        ProcessBuilder builder = new ProcessBuilder(storeProgram(arguments)).redirectErrorStream(true);
+        setEnvironment(builder, environment);
+        return run(builder);
+    }
+
+    /** Runs a line of a guide in a directory, with {@code ashlar} as a function of the shell. */
+    static Ran runInShell(Map<String, String> environment, Path directory, String line) {
+        ProcessBuilder builder = builder(environment).directory(directory.toFile());
+        List<String> command = new ArrayList<>(List.of(
+                "bash", "-o", "pipefail", "-c", "cli=(\"$@\"); ashlar() { \"${cli[@]}\" \"$@\"; }; " + line, "bash"));
+        command.addAll(builder.command());
+        return run(builder.command(command));
+    }
+
+    /** The command line of the store's program. */
+    static List<String> storeProgram(Object... arguments) {
         Programs programs = new Programs(LocalCluster.home());
         List<String> command = new ArrayList<>(
                 Boolean.getBoolean("ashlar.acceptance.native")
                         ? programs.nativeCommand(Service.STORE)
                         : programs.jvmAsShipped(Programs.java(), Service.STORE, List.of("-XX:TieredStopAtLevel=1")));
         Stream.of(arguments).map(Object::toString).forEach(command::add);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        setEnvironment(builder, environment);
-        return run(builder);
+        return command;
     }
 
     /** The machine's own AWS settings could send a command to an address other than the test's. */

@@ -1,6 +1,8 @@
 package dev.ashlar.acceptance.backup;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Assumptions;
 
 import dev.ashlar.acceptance.cluster.LocalCluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** SeaweedFS on the loopback, as an S3 server that checks signatures. {@code WEED} names its program. */
@@ -73,17 +78,82 @@ record SeaweedFs(Process process, String url) implements AutoCloseable {
                     .redirectOutput(log.toFile())
                     .start();
         } catch (IOException missing) {
-            System.err.println("SKIPPED S3Test: no weed (set WEED, or install seaweedfs from conda-forge)");
+            System.err.println("SKIPPED the tests with S3: no weed (set WEED, or install seaweedfs from conda-forge)");
             return Assumptions.abort("no SeaweedFS");
         }
     }
 
     /** A signed request by curl, which is independent of the client under test. Returns body and status. */
     String send(String method, String path, String header) throws IOException {
+        return send(path, new byte[0], "-X", method, "-H", header);
+    }
+
+    void put(String path, byte[] body) throws IOException {
+        assertThat(send(
+                        path,
+                        body,
+                        "-X",
+                        "PUT",
+                        "-H",
+                        "x-amz-content-sha256: UNSIGNED-PAYLOAD",
+                        "-H",
+                        "Content-Type: application/octet-stream",
+                        "--data-binary",
+                        "@-"))
+                .endsWith("200");
+    }
+
+    /** The first thousand keys of the bucket. */
+    List<String> keys() throws IOException {
+        return Pattern.compile("<Key>([^<]*)</Key>")
+                .matcher(send("GET", "/backups?list-type=2", "Accept: */*"))
+                .results()
+                .map(key -> key.group(1))
+                .toList();
+    }
+
+    /** The settings of a client, without those of the machine that runs the test. */
+    Map<String, String> environment() {
+        return Map.of(
+                "AWS_ENDPOINT_URL_S3",
+                url,
+                "AWS_ACCESS_KEY_ID",
+                KEY_ID,
+                "AWS_SECRET_ACCESS_KEY",
+                SECRET,
+                "AWS_SESSION_TOKEN",
+                "",
+                "AWS_CONFIG_FILE",
+                "/dev/null",
+                "AWS_SHARED_CREDENTIALS_FILE",
+                "/dev/null",
+                "AWS_EC2_METADATA_DISABLED",
+                "true");
+    }
+
+    /** Sends a signal, such as STOP. */
+    void signal(String name) {
+        try {
+            assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue())
+                    .isZero();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private String send(String path, byte[] body, String... options) throws IOException {
         List<String> curl = new ArrayList<>(List.of("curl", "-sS", "-m", "60", "-w", "%{http_code}", "--noproxy", "*"));
         curl.addAll(List.of("--aws-sigv4", "aws:amz:us-east-1:s3", "-u", KEY_ID + ":" + SECRET));
-        curl.addAll(List.of("-X", method, "-H", header, url + path));
+        curl.addAll(List.of(options));
+        curl.add(url + path);
         Process sent = new ProcessBuilder(curl).redirectErrorStream(true).start();
+        try (OutputStream in = sent.getOutputStream()) {
+            in.write(body);
+        }
         return new String(sent.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 

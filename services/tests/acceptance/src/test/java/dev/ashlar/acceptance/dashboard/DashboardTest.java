@@ -120,6 +120,17 @@ class DashboardTest extends Dashboard {
     }
 
     @Test
+    void theRecoverablePeriodIsShownAndMarkedWhenItIsOld() {
+        browser.load(page);
+        browser.awaitTrue("document.querySelector('#archive')?.hidden");
+
+        changeCluster("view.archive = {enabled: true, from_ms: 1000, to_ms: 2000, gaps: 2}");
+
+        browser.awaitText("Continuous backup can recover from");
+        assertThat(texts("#archive .down")).singleElement().asString().endsWith(", with 2 gaps.");
+    }
+
+    @Test
     void theLivePageShowsFaultToleranceDiskUseAndProgress() throws Exception {
         browser.load(page + "#/live");
         browser.awaitText("No store may fail.");

@@ -57,6 +57,15 @@ class AlertsTest {
             """);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 1+60x9, 0", "1, 1 stale, 1", "1, 0x9, 1", "0, stale, 0"})
+    void archiverThatTheStoresExpectIsMissing(int reserve, String end, int alerts) throws Exception {
+        assertFires("AshlarArchiveMissing", alerts, "1m", "4m", """
+                  - {series: 'ashlar_log_reserve_enabled{namespace="n", pod="store-0"}', values: '%dx9'}
+                  - {series: 'ashlar_archive_end_timestamp_seconds{namespace="n", pod="archiver-1"}', values: '%s'}
+                """.formatted(reserve, end));
+    }
+
     /** Series with the value 0 must not hide the one with the value 1. */
     @ParameterizedTest
     @CsvSource({"0, 0, 0", "1, 0, 1", "0, 1, 1"})
@@ -101,6 +110,10 @@ class AlertsTest {
         "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, NaN NaN NaN NaN NaN, 30m, 2h, 0",
         "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0x200,      30m, 80h, 1",
         "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0+1800x200, 30m, 80h, 0",
+        "AshlarArchiveOld,         ashlar_archive_end_timestamp_seconds,        1+60x9,     1m,  9m,  0",
+        "AshlarArchiveOld,         ashlar_archive_end_timestamp_seconds,        1 70x8,     1m,  3m,  0",
+        "AshlarArchiveOld,         ashlar_archive_end_timestamp_seconds,        1 59x8,     1m,  3m,  1",
+        "AshlarArchiveOld,         ashlar_archive_end_timestamp_seconds,        9999x9,     1m,  3m,  1",
     })
     void alertOfOneSeries(String alert, String metric, String values, String interval, String at, int alerts)
             throws Exception {

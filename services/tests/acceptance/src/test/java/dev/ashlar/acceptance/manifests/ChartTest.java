@@ -78,7 +78,7 @@ class ChartTest {
                           clientCertificates: true
                           keyspaces: {team-a: {quota: 2GiB, rate: 1000000, retention: 1h}, team-b: {}, team-c: {retention: 0}}
                         tls: {enabled: true, certManager: {enabled: true}}
-                        backup: {enabled: true, s3: {enabled: true}}
+                        backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}
                         restore: {enabled: true}
                         monitoring: {enabled: true}
                         zoneSpread: true
@@ -90,7 +90,8 @@ class ChartTest {
                 overlays(
                         "environments/recovery",
                         both + "tls/cert-manager",
-                        both + "api-server-port etcd etcd/client-certificates keyspaces monitoring backup/s3"
+                        "backup/continuous " + both
+                                + "api-server-port etcd etcd/client-certificates keyspaces monitoring backup/s3"
                                 + " restore/s3 restore/tls"));
     }
 

@@ -34,6 +34,8 @@ class OverlaysTest {
             List.of("tls", "tls/cert-manager", "pull-secret", "storage-class", "openshift", "cluster-domain");
 
     private static final List<String> OF_STORES = List.of(
+            "recover",
+            "backup/continuous",
             "tls",
             "pull-secret",
             "storage-class",

@@ -128,12 +128,19 @@ public final class AshlarCluster implements Cluster {
 
     /** With certificates, returns when the stores are ready: only their management port is open to plain HTTP. */
     public static AshlarCluster start(Options options, Optional<Path> tls) throws InterruptedException {
+        return start(options, tls, Map.of());
+    }
+
+    /** The same, with further environment variables for the stores. */
+    public static AshlarCluster start(Options options, Optional<Path> tls, Map<String, String> ofStores)
+            throws InterruptedException {
         AshlarCluster cluster = new AshlarCluster(options, tls);
         cluster.closeAtExit();
         for (Service service : Service.values()) {
             List<String> command = options.command(service);
             for (int i = 0; i < cluster.plan.count(service); i++) {
-                LocalProcess process = cluster.process(service, i, command);
+                LocalProcess process =
+                        cluster.process(service, i, command, service == Service.STORE ? ofStores : Map.of());
                 process.start();
                 (service == Service.STORE ? cluster.stores : cluster.coordinators).add(process);
             }
@@ -150,8 +157,9 @@ public final class AshlarCluster implements Cluster {
         return cluster;
     }
 
-    private LocalProcess process(Service service, int ordinal, List<String> command) {
+    private LocalProcess process(Service service, int ordinal, List<String> command, Map<String, String> more) {
         Map<String, String> environment = plan.environment(service, ordinal);
+        environment.putAll(more);
         environment.put("ASHLAR_STOP_TIMEOUT_MS", "0");
         if (options.etcdApi() && service == Service.STORE) {
             environment.put("ASHLAR_ETCD_PORT", Integer.toString(options.etcdPort(ordinal)));

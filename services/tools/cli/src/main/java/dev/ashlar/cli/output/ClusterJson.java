@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
@@ -48,7 +49,16 @@ public final class ClusterJson {
                 texts(json.path("problems")),
                 json.path("auth").asBoolean(),
                 timeline(json.path("timeline")),
-                summary(json.path("summary")));
+                summary(json.path("summary")),
+                archive(json.path("archive")));
+    }
+
+    private static ArchiveStatus archive(JsonValue json) {
+        return new ArchiveStatus(
+                json.path("enabled").asBoolean(),
+                json.path("from_ms").asLong(),
+                json.path("to_ms").asLong(),
+                json.path("gaps").asInt());
     }
 
     private static ClusterSummary summary(JsonValue json) {

@@ -1,12 +1,15 @@
 package dev.ashlar.cli.output;
 
 import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
 import dev.ashlar.cli.Terminal;
+import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
@@ -20,6 +23,9 @@ import dev.ashlar.common.cluster.StoreState;
  * with a line about the keyspaces and the summary between.
  */
 public final class ClusterTables {
+    /** As in the alert AshlarArchiveOld. */
+    private static final long ARCHIVE_OLD_S = 120;
+
     private ClusterTables() {}
 
     /** @param keyspaces see {@link KeyspaceLine} */
@@ -56,6 +62,7 @@ public final class ClusterTables {
             // Without the label, a summary that begins with a store's name would pass for a row of that store.
             out.println((view.summary().progressing() ? colors.state("progressing") : "summary") + ": " + text);
         });
+        archive(view, Instant.now(), colors).ifPresent(out::println);
         if (!list(view.problems()).isEmpty()) {
             out.println();
             out.println("problems:");
@@ -72,6 +79,24 @@ public final class ClusterTables {
         return Optional.of(view.summary().text())
                 .filter(text -> !text.isEmpty())
                 .map(ValuePreview::printable);
+    }
+
+    /** The period that continuous backup can recover, in the form that {@code recover --at} takes. */
+    static Optional<String> archive(ClusterView view, Instant now, Colors colors) {
+        ArchiveStatus archive = view.archive();
+        if (!archive.enabled()) {
+            return Optional.empty();
+        }
+        if (archive.toMs() == 0) {
+            return Optional.of("archive: " + colors.alarm("the archiver has reported no recoverable period"));
+        }
+        Instant from = Instant.ofEpochSecond(Math.ceilDiv(archive.fromMs(), 1_000));
+        Instant to = Instant.ofEpochSecond(archive.toMs() / 1_000);
+        long ageS = Math.max(0, Duration.between(to, now).toSeconds());
+        String age = ageS + " s ago";
+        return Optional.of("archive: recoverable from " + from + " to " + to + " ("
+                + (ageS >= ARCHIVE_OLD_S ? colors.alarm(age) : age) + ")"
+                + (archive.gaps() == 0 ? "" : archive.gaps() == 1 ? ", 1 gap" : ", " + archive.gaps() + " gaps"));
     }
 
     /** Disk use against capacity, such as {@code 7% of 1.0 GiB}. */

@@ -42,6 +42,7 @@ public final class Health {
                 problems,
                 view.auth(),
                 view.timeline(),
-                view.summary());
+                view.summary(),
+                view.archive());
     }
 }

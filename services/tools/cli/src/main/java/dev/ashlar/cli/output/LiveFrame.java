@@ -36,6 +36,7 @@ public record LiveFrame(List<String> lines, String gist) {
         String health = view.summary().progressing() ? "progressing" : ClusterTables.text(view.health());
         lines.add(clock.format(now) + "   health " + colors.state(health) + "   " + ClusterTables.source(view));
         ClusterTables.summary(view).ifPresent(lines::add);
+        ClusterTables.archive(view, now, colors).ifPresent(lines::add);
         lines.add("");
         List<List<String>> processes = processes(view, colors);
         Table table = new Table("PROCESS", "VERSION", "STATE", "ROLE", "LAG", "REQ/S", "FAILED/S", "P99", "DISK");

@@ -1,0 +1,165 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
+# Point-in-time recovery by commits: docs/operations/point-in-time.md. One commit adds a Job that turns the archive into a
+# backup in the claim `backup`, and names that file for the restore Job. `switch` takes both out again.
+
+recovery_list=$tree/overlays/current/store/kustomization.yaml
+recovery_request=$tree/overlays/current/store/recover/kustomization.yaml
+recovery_restore=$tree/components/restore/restore.yaml
+recovery_files=("$recovery_list" "$recovery_request" "$recovery_restore")
+
+recover() { # TIME [TIMELINE]
+  local at=${1:-} timeline=${2:-} image clock='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?'
+  [[ ! $at =~ ^$clock$ ]] || die "$at has no time zone: add Z for UTC, or an offset such as +01:00; nothing was changed"
+  [[ $at =~ ^(latest|$clock(Z|[+-][0-9]{2}:[0-9]{2}))$ ]] ||
+    die "'$at' is not a time: $make recover AT=2027-01-31T14:05:09Z, or AT=latest; nothing was changed"
+  [[ $timeline =~ ^([0-9a-f]{8}-[0-9]{1,9})?$ ]] ||
+    die "'$timeline' is not a timeline of 'ashlar recover --list', such as 4b9f3f0e-1; nothing was changed"
+  require_current
+  [ -f "$tree/components/recover/recover.yaml" ] ||
+    die "$tree lacks components/recover: take it from this version of Ashlar (bin/cluster does that); nothing was changed"
+  [ "${running##*/}" != recovery ] ||
+    die "a restore may be reading the last recovery: $make switch TO=stopped first; nothing was changed"
+  [ "${running##*/}" != rolling ] ||
+    die "the environment rolling has no claim for backups: WAIT=0 $make switch TO=partitioned first; nothing was changed"
+  refuse_restore_without_tls
+  if can_see_jobs && ! kube -n "$namespace" get pvc backup > /dev/null; then
+    die "$namespace has no claim 'backup' for the file: WAIT=0 $make switch TO=partitioned creates it; nothing was changed"
+  fi
+  begin "${recovery_files[@]}"
+  image=$(recovery_image) || exit
+  if [ "$(recovery_target)" = "$at${timeline:+ of $timeline}" ] && grep -qF "'$image'" "$recovery_request" && ! is_outdated; then
+    say "the recovery of $at is committed already"
+  else
+    request_recovery "$at" "$timeline" "$image"
+  fi
+  again="$make recover AT=$at${timeline:+ TIMELINE=$timeline} again waits on"
+  await_recovery
+}
+
+# What the committed Job recovers; nothing without one.
+recovery_target() { [ ! -f "$recovery_request" ] || tr -d '\r' < "$recovery_request" | sed -n 's/^# Target: //p'; }
+
+can_see_jobs() { kube -n "$namespace" get jobs -o name > /dev/null; }
+recovery_job() { yaml_get "$recovery_request" value '^recover-'; }
+
+# The restore would fail only after the disks are deleted.
+refuse_restore_without_tls() {
+  local overlay used
+  used=$({ layers "$tree/overlays/current/store"; echo "$tree/overlays/recovery/store"; } |
+    while read -r overlay; do components_of "$overlay"; done)
+  ! grep -qx tls <<< "$used" || grep -qx restore/tls <<< "$used" ||
+    die "the restore needs components/restore/tls in $recovery_list: add it, commit and push; nothing was changed"
+}
+
+# The image is written out, since the environment `stopped` has no version and a Job cannot be changed.
+recovery_image() {
+  local started reference
+  started=$(last_started_folder) || exit
+  reference=$(stated_in "$started/store" version.yaml)
+  reference=$(yaml_get "${reference:-$tree/overlays/rolling/store/version.yaml}" image "$(image_of store)") || exit
+  echo "$(parameter registry)/$reference"
+}
+
+# Whether the committed Job has succeeded so long ago that `latest` is no longer true, or into a claim that is gone.
+is_outdated() {
+  local ended claimed hour_ago=$(($(date +%s) - 3600)) format=+%Y-%m-%dT%H:%M:%SZ
+  ended=$(kube -n "$namespace" get job "$(recovery_job)" -o 'jsonpath={.status.completionTime}') || return 1
+  claimed=$(kube -n "$namespace" get pvc backup -o 'jsonpath={.metadata.creationTimestamp}') || true
+  hour_ago=$(date -u -d "@$hour_ago" $format 2> /dev/null || date -u -r "$hour_ago" $format)
+  [[ -n $ended && ($ended < $hour_ago || $ended < $claimed) ]]
+}
+
+request_recovery() { # TIME TIMELINE IMAGE
+  local id file timeline=''
+  [ -z "$2" ] || timeline="--timeline, '$2', "
+  id=$(date -u +%Y%m%d-%H%M%S)-$RANDOM
+  file=/backup/point-in-time-$id.backup
+  editing=("$recovery_list" "$recovery_restore")
+  yaml_set "$recovery_restore" - '^/backup' "$file" || exit
+  [ -f "$recovery_request" ] || list_recovery
+  mkdir -p "${recovery_request%/*}"
+  cat > "$recovery_request" << END
+# Written by \`make recover\`. \`make switch\` removes it at the end of the recovery.
+# Target: $1${2:+ of $2}
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+components:
+  - ../../../../components/recover
+patches:
+  - target: {kind: Job, name: recover}
+    patch: |
+      - {op: replace, path: /metadata/name, value: recover-$id}
+      - {op: replace, path: /spec/template/spec/containers/0/image, value: '$3'}
+      - op: replace
+        path: /spec/template/spec/containers/0/args
+        value: [recover, --job, --at, '$1', $timeline$file]
+END
+  git add -- "$recovery_request"
+  commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
+}
+
+# Makes the request the first component, so that those for the cloud identity and OpenShift patch its Job.
+list_recovery() {
+  LC_ALL=C awk '
+    function add(text) { print text (/\r$/ ? "\r" : ""); done = 1 }
+    pending && /^[ \t]*-/ { match($0, /^[ \t]*/); add(substr($0, 1, RLENGTH) "- ./recover"); pending = 0 }
+    !done && /^components:[ \t]*\[/ { sub(/\[/, "[./recover, "); done = 1 }
+    !done && /^components:/ { pending = 1 }
+    { print }
+    END { if (!done && !pending) { add("components:"); add("  - ./recover") } }' "$recovery_list" > "$scratch/list"
+  cat "$scratch/list" > "$recovery_list"
+  yaml_get "$recovery_list" - '^[.]/recover$' > /dev/null || exit
+}
+
+# Edits the files back; the caller commits them.
+withdraw_recovery() {
+  editing=("${recovery_files[@]}")
+  yaml_set "$recovery_restore" - '^/backup' /backup || exit
+  LC_ALL=C awk '!/^[ \t]*- \.\/recover[ \t\r]*$/ { sub(/\.\/recover, /, ""); print }' "$recovery_list" > "$scratch/list"
+  cat "$scratch/list" > "$recovery_list"
+  rm -r "${recovery_request%/*}"
+}
+
+# The steps that delete disks are printed only for a Job that has succeeded.
+await_recovery() {
+  local job until=$((SECONDS + wait_s)) shown='' conditions line
+  job=$(recovery_job) || exit
+  if [ "$wait_s" = 0 ] || ! can_see_jobs; then
+    say "the backup is not verified yet: delete nothing until the Job $job in $namespace is Complete. $again"
+    return
+  fi
+  while true; do
+    conditions=$(kube -n "$namespace" get job "$job" -o 'jsonpath={.status.conditions[?(@.status=="True")].type}') ||
+      conditions=missing
+    line=$(recovery_progress "$job" "$conditions")
+    [ "$line" = "$shown" ] || say "$line"
+    shown=$line
+    [[ " $conditions " != *' Complete '* ]] || break
+    if [[ " $conditions " == *' Failed '* ]]; then
+      withdraw_recovery
+      commit "Withdraw the failed recovery" "$line" 'recover withdrawn' "${recovery_files[@]}"
+      [[ $line != *--timeline* ]] || say "with make, name the timeline as TIMELINE=NAME"
+      die "there is no backup of that time, so delete nothing. The cluster was not changed"
+    fi
+    [ $SECONDS -lt $until ] || die "not done after $wait_s s, so delete nothing yet. To continue: $again"
+    sleep 1
+  done
+  cat << END
+rollout: the backup is verified. These steps replace the cluster with it, and discard all later writes:
+  $make switch TO=stopped
+  kubectl -n $namespace delete pvc -l app.kubernetes.io/part-of=ashlar
+  $make switch TO=recovery
+  $make switch TO=partitioned
+Stop the clients first: the restore refuses a cluster with keys. If a canary is running, $make rollback after the first step.
+To keep the cluster as it is, run only the last step.
+END
+}
+
+# The newest line of the Job's log, or why it has none.
+recovery_progress() { # JOB CONDITIONS
+  local pod line
+  [ "$2" != missing ] || { echo "waiting for Argo CD to create the Job $1"; return; }
+  pod=$(kube -n "$namespace" get pods -l "job-name=$1" --sort-by=.metadata.creationTimestamp -o name | tail -n 1) || true
+  line=$(kube -n "$namespace" logs "$pod" --tail=1) || true
+  echo "${line:-the Job $1 has no output yet: kubectl -n $namespace describe ${pod:-job/$1}}"
+}

@@ -1,0 +1,60 @@
+package dev.ashlar.backup.archiver;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+import dev.ashlar.backup.archive.Archive;
+import dev.ashlar.client.http.Connection;
+
+/** The archiver's process: a {@link Poller}, a {@link Shipper} and {@link Maintenance}, each on a thread of its own. */
+public final class Archiver {
+    /** Marks that are requested at the same time. The JDK keeps five idle connections to a store. */
+    private static final int REQUESTS = 4;
+
+    private static final long REPORT_MS = 2_000;
+
+    /** Together within the grace period of a pod. */
+    private static final Duration LAST_POLL = Duration.ofSeconds(3);
+
+    private static final Duration LAST_UPLOAD = Duration.ofSeconds(20);
+
+    private Archiver() {}
+
+    /** Archives until the process gets a signal to end. Returns only after a failure, with its reason. */
+    public static String run(Connection connection, Archive archive, ArchiverSettings settings, Consumer<String> log)
+            throws IOException {
+        StoreClient stores = new StoreClient(connection);
+        CutQueue cuts = new CutQueue();
+        ArchiverState state = new ArchiverState();
+        Notes polling = new Notes(log, "polling");
+        Notes shipping = new Notes(log, "shipping");
+        Notes maintenance = new Notes(log, "maintenance");
+        CompletableFuture<String> failure = new CompletableFuture<>();
+        try (var _ = new ManagementPort(settings.management(), state, List.of(polling, shipping, maintenance))) {
+            shipping.say("archiving " + connection.endpoints().getFirst() + " to " + archive.address());
+            ExecutorService requests = Executors.newFixedThreadPool(
+                    REQUESTS, Thread.ofPlatform().daemon().name("mark-", 0).factory());
+            Worker poller = new Worker("poller", new Poller(stores, cuts, requests, polling), failure);
+            Worker shipper = new Worker(
+                    "shipper", new Shipper(stores, cuts, archive, state, settings.uploadEvery(), shipping), failure);
+            var unusedMaintenance =
+                    new Worker("maintenance", new Maintenance(stores, archive, state, settings, maintenance), failure);
+            var unusedReporter = new Worker("reporter", () -> report(stores, state), failure);
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                poller.stop(LAST_POLL);
+                shipper.stop(LAST_UPLOAD);
+            }));
+            return failure.join();
+        }
+    }
+
+    private static long report(StoreClient stores, ArchiverState state) {
+        state.lastUpload().map(log -> log.chain().clusterId()).ifPresent(id -> stores.report(id, state.status(id)));
+        return REPORT_MS;
+    }
+}

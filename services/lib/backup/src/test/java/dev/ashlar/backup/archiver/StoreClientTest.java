@@ -1,0 +1,114 @@
+package dev.ashlar.backup.archiver;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import com.sun.net.httpserver.HttpServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.backup.FakeS3;
+import dev.ashlar.backup.archive.Mark;
+import dev.ashlar.backup.archive.Position;
+import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.JsonValue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class StoreClientTest {
+    private static final Mark MARK = new Mark(new Position(7, 1, 2), 4, 0, 0);
+
+    private final List<HttpServer> stores = new ArrayList<>();
+    private final Map<Integer, Integer> statuses = new ConcurrentHashMap<>();
+    private final List<String> requests = new CopyOnWriteArrayList<>();
+    private StoreClient client;
+
+    private String address(int store) {
+        return "127.0.0.1:" + stores.get(store).getAddress().getPort();
+    }
+
+    /** Three stores with one shard. Each responds with its status, and names the last one as the leader. */
+    @BeforeEach
+    void start() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            int store = i;
+            stores.add(HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0));
+            stores.get(i).createContext("/v1/cluster", exchange -> FakeS3.send(exchange, 200, view()));
+            stores.get(i).createContext("/v1/archive", exchange -> {
+                requests.add(store + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+                exchange.getResponseHeaders().set("Ashlar-Leader", address(2));
+                exchange.sendResponseHeaders(statuses.get(store), 0);
+                exchange.getResponseBody().write(MARK.encode());
+                exchange.close();
+            });
+            stores.get(i).start();
+        }
+        client = new StoreClient(new Connection(
+                List.of(URI.create("http://" + address(0))),
+                Optional.of("secret"),
+                Optional.empty(),
+                Duration.ofSeconds(1)));
+        assertThat(client.discover()).isEqualTo(new Source.Cluster("c", 1));
+    }
+
+    private String view() {
+        List<Integer> all = List.of(0, 1, 2);
+        return JsonValue.line(JsonValue.object(
+                "cluster_id", "c",
+                "stores",
+                        all.stream()
+                                .map(i -> JsonValue.object("name", "s" + i, "disk_id", "d", "http_address", address(i)))
+                                .toList(),
+                "shards",
+                        List.of(JsonValue.object(
+                                "shard",
+                                0,
+                                "replicas",
+                                all.stream()
+                                        .map(i -> JsonValue.object("store", "s" + i + ".d", "kind", "voter"))
+                                        .toList()))));
+    }
+
+    @AfterEach
+    void stop() {
+        stores.forEach(store -> store.stop(0));
+    }
+
+    @Test
+    void theNamedLeaderIsAskedNextAndFirstFromThenOn() throws IOException {
+        statuses.putAll(Map.of(0, 503, 1, 503, 2, 200));
+
+        assertThat(List.of(client.mark("c", 0), client.mark("c", 0))).containsOnly(MARK);
+
+        assertThat(requests).containsExactly("0 Bearer secret", "2 Bearer secret", "2 Bearer secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"410, true", "503, false"})
+    void entriesAreCertainlyReleasedOnlyWhenEveryReplicaSaysSo(int third, boolean isCertain) {
+        statuses.putAll(Map.of(0, 410, 1, 410, 2, third));
+
+        assertThatThrownBy(() -> client.entries("c", 0, 1, 2))
+                .isInstanceOfSatisfying(Source.ReleasedException.class, released -> assertThat(released.isCertain)
+                        .isEqualTo(isCertain));
+    }
+
+    @Test
+    void aRefusedTokenIsToldFromOtherFailures() {
+        statuses.putAll(Map.of(0, 401, 1, 401, 2, 401));
+
+        assertThatThrownBy(() -> client.mark("c", 0)).isInstanceOf(Source.DeniedException.class);
+    }
+}

@@ -1,0 +1,2 @@
+/** The benchmark of continuous backup. */
+package dev.ashlar.measure.archive;

@@ -1,0 +1,26 @@
+package dev.ashlar.cli;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RecoverUsageTest {
+    @ParameterizedTest
+    @CsvSource({
+        "--from s3://bucket/a/ f, either --list or --at",
+        "--from s3://bucket/a/ --list --at latest, either --list or --at",
+        "--from s3://bucket/a/ --list f, neither a FILE",
+        "--from s3://bucket/a/ --at latest, needs the FILE",
+        "--from s3://bucket/a/ --at latest s3://bucket/f, writes a file",
+        "--from s3://bucket/a/ --from disk --list, the only --from",
+        "--from disk --at latest f, need an archive",
+        "--from disk, needs the FILE"
+    })
+    void wrongCombinationsAreRefusedBeforeTheStoresProgramRuns(String arguments, String message) {
+        Ran ran = Ran.ashlar(("recover " + arguments).split(" ", -1));
+
+        assertThat(ran.exit()).isEqualTo(2);
+        assertThat(ran.err()).contains(message, "nothing was done");
+    }
+}
