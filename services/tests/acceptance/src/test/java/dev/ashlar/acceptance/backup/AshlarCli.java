@@ -88,9 +88,9 @@ public final class AshlarCli {
         return run(builder);
     }
 
-    /** Runs a line of a guide in a directory, with {@code ashlar} as a function of the shell. */
-    static Ran runInShell(Map<String, String> environment, Path directory, String line) {
-        ProcessBuilder builder = builder(environment).directory(directory.toFile());
+    /** Runs a line of a guide, with {@code ashlar} as a function of the shell. */
+    static Ran runInShell(Map<String, String> environment, String line) {
+        ProcessBuilder builder = builder(environment);
         List<String> command = new ArrayList<>(List.of(
                 "bash", "-o", "pipefail", "-c", "cli=(\"$@\"); ashlar() { \"${cli[@]}\" \"$@\"; }; " + line, "bash"));
         command.addAll(builder.command());
