@@ -344,13 +344,14 @@ final class GroupPort implements RaftNodeExecutor, Transport {
 
     /**
      * Number of the sync that must complete before a message may leave: always the one of the term, and for a message
-     * that confirms entries also the one of the entries.
+     * that confirms entries also the one of the entries. See {@link OwnCopy} for the requests of a new leader.
      */
     private long requiredSync(RaftMessage message) {
         boolean confirmsEntries = message instanceof AppendEntriesSuccessResponse
                 || message instanceof AppendEntriesFailureResponse
                 || message instanceof VoteResponse
-                || message instanceof VoteRequest;
+                || message instanceof VoteRequest
+                || (message instanceof AppendEntriesRequest && owner.ownCopy().isWithheld());
         return confirmsEntries ? Math.max(log.termSync(), log.entrySync()) : log.termSync();
     }
 

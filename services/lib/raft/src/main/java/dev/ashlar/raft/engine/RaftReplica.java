@@ -47,6 +47,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     private final SnapshotFetcher snapshots;
     private final Timing timing;
     private final Leadership leadership;
+    private final OwnCopy ownCopy;
     private final DiskHandOver diskHandOver;
     private final Proposals proposals;
     private final StatusBoard status;
@@ -80,6 +81,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.snapshots = snapshots;
         this.timing = timing;
         this.leadership = new Leadership(timing, engine.followerTimeout(), this::transferEnded);
+        this.ownCopy = new OwnCopy(leadership);
         this.diskHandOver = new DiskHandOver(leadership);
         this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
         this.status = new StatusBoard(id, local, state.appliedIndex(), this::leadershipLost);
@@ -98,6 +100,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         node = raft;
         elections = new Elections(raft, timing);
         leadership.bind(raft);
+        ownCopy.bind(raft);
         diskHandOver.bind(raft);
         trim.bind(raft);
     }
@@ -120,6 +123,10 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     Leadership leadership() {
         return leadership;
+    }
+
+    OwnCopy ownCopy() {
+        return ownCopy;
     }
 
     FollowerReads followerReads() {
@@ -347,12 +354,24 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         Entry entry = entry(index);
         if (operation instanceof Operation.NewTerm) {
             applier.whenVisible(() -> {
+                boolean wasWithheld = ownCopy.isWithheld();
                 leadership.newTermApplied(entry.getTerm());
+                if (wasWithheld) {
+                    // Posted, because MicroRaft may still be applying entries.
+                    engine.post(this::countOwnCopy);
+                }
                 engine.proposeLater(this);
             });
         }
         entry.dropOperation();
         trim.applied(index);
+    }
+
+    private void countOwnCopy() {
+        if (!isStopped()) {
+            engine.touch(this);
+            ownCopy.count();
+        }
     }
 
     @Override
@@ -416,11 +435,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         return Optional.of(() -> {
             if (node.state().leaderState() == leader && !isStopped()) {
                 engine.touch(this);
-                leader.flushTaskSubmitted(false);
-                if (lastIndex > leader.flushedLogIndex()) {
-                    leader.flushedLogIndex(lastIndex);
-                    node.tryAdvanceCommitIndex();
-                }
+                ownCopy.synced(lastIndex);
             }
         });
     }

@@ -1,0 +1,59 @@
+package dev.ashlar.raft.engine;
+
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.LeaderState;
+import io.microraft.impl.state.RaftState;
+
+/**
+ * Counts a leader's own copy of its entries towards their commit, once the log has synced them.
+ *
+ * <p>With an even number of voters, MicroRaft commits with half of them. That is not safe for a new leader: a former
+ * leader may have appended the removal of a voter that nobody else has seen, and the other half is then a majority of its
+ * voters, which can elect it. So a new leader's first entry needs a full majority, whose members refuse every older log
+ * from then on. Until that entry is committed, the leader's copy is <em>withheld</em>: it does not count, and
+ * {@link GroupPort} sends entries only after their sync, so that the copy exists all the same.
+ *
+ * <p>Engine thread only.
+ */
+final class OwnCopy {
+    private final Leadership leadership;
+    private RaftNodeImpl node;
+
+    /** The term in which this replica, as leader, has synced its log up to {@link #syncedIndex}. */
+    private int syncedTerm;
+
+    private long syncedIndex;
+
+    OwnCopy(Leadership leadership) {
+        this.leadership = leadership;
+    }
+
+    void bind(RaftNodeImpl raft) {
+        node = raft;
+    }
+
+    boolean isWithheld() {
+        RaftState raft = node.state();
+        return !leadership.isCaughtUp() && raft.logReplicationQuorumSize() < raft.leaderElectionQuorumSize();
+    }
+
+    /** Records that the leader's log is durable up to an index. */
+    void synced(long index) {
+        syncedTerm = node.state().term();
+        syncedIndex = index;
+        node.state().leaderState().flushTaskSubmitted(false);
+        count();
+    }
+
+    /** Counts what is synced, unless it is withheld. Must be called again when the first entry of the term is applied. */
+    void count() {
+        LeaderState leader = node.state().leaderState();
+        if (leader != null
+                && syncedTerm == node.state().term()
+                && syncedIndex > leader.flushedLogIndex()
+                && !isWithheld()) {
+            leader.flushedLogIndex(syncedIndex);
+            node.tryAdvanceCommitIndex();
+        }
+    }
+}
