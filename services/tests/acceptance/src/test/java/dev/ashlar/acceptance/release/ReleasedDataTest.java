@@ -54,8 +54,11 @@ class ReleasedDataTest {
         return archives().stream().filter(name -> name.startsWith("format")).toList();
     }
 
+    /** {@code ReleasedArchiveTest} has the archives of continuous backup. */
     static List<String> backups() throws IOException {
-        return archives().stream().filter(name -> !name.startsWith("format")).toList();
+        return archives().stream()
+                .filter(name -> !name.startsWith("format") && !name.startsWith("archive-"))
+                .toList();
     }
 
     private static List<String> archives() throws IOException {
