@@ -1,14 +1,15 @@
 package dev.ashlar.common.admission;
 
-import java.util.Optional;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Admission of the clients of one keyspace to this store: their rate limit, their {@link ConcurrencyLimit}, and their
@@ -18,6 +19,9 @@ import dev.ashlar.common.memory.Resource;
 public final class Load {
     /** Requests a second of a keyspace without a limit of its own. The keyspace {@code default} has none then. */
     public static final int REQUESTS_PER_S = 5_000;
+
+    /** Twice what the log takes for each sync. Those of three stores still fit the command queue of the leader. */
+    public static final int EXTRA_KEEP_ALIVES = 4 * Limits.BATCH_COMMANDS_MAX;
 
     /** A request exists as a message and as a command. */
     private static final int REQUEST_COPIES = 2;
@@ -35,6 +39,7 @@ public final class Load {
     private final Reservation watches;
     private final Rate rate = new Rate(System.nanoTime());
     private final Rate keepAliveRate = new Rate(System.nanoTime());
+    private final Semaphore extraKeepAlives = new Semaphore(EXTRA_KEEP_ALIVES);
     private final LongAdder begun = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
@@ -152,17 +157,19 @@ public final class Load {
 
     /** Begins a stream. Returns what ends it. */
     public Runnable stream() {
-        return stream(rate);
-    }
-
-    /** Begins a stream of keep-alives. They have a rate of their own, so that other requests end no lease. */
-    public Runnable keepAliveStream() {
-        return stream(keepAliveRate);
-    }
-
-    private Runnable stream(Rate limit) {
-        check(limit.take(System.nanoTime()));
+        check(rate.take(System.nanoTime()));
         return begin(Resource.STREAMS);
+    }
+
+    /** Begins a stream of keep-alives. They have a rate and a count of their own, so that other calls end no lease. */
+    public Runnable keepAliveStream() {
+        check(keepAliveRate.take(System.nanoTime()));
+        return begin(Resource.KEEP_ALIVE_STREAMS);
+    }
+
+    /** Permits for keep-alives on their way through the log, which all streams share beyond a few of their own. */
+    public Semaphore extraKeepAlives() {
+        return extraKeepAlives;
     }
 
     private Runnable begin(Resource resource) {

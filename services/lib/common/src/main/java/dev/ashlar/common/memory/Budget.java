@@ -66,7 +66,7 @@ public final class Budget {
             long capacity =
                     switch (resource) {
                         case REQUESTS -> Math.max(REQUESTS_MAX, 2L * sizes.defaultRequests());
-                        case STREAMS -> STREAMS_MAX;
+                        case STREAMS, KEEP_ALIVE_STREAMS -> STREAMS_MAX;
                         case WATCHES -> WATCHES_MAX;
                         case KEEP_ALIVES -> KEEP_ALIVES_MAX;
                         case SESSION_BYTES -> sizes.sessionBytes();
@@ -122,7 +122,7 @@ public final class Budget {
                 pool.newShare(
                         switch (resource) {
                             case REQUESTS -> requestsMax;
-                            case STREAMS -> KEYSPACE_STREAMS_MAX;
+                            case STREAMS, KEEP_ALIVE_STREAMS -> KEYSPACE_STREAMS_MAX;
                             case WATCHES -> KEYSPACE_WATCHES_MAX;
                             case KEEP_ALIVES -> KEYSPACE_KEEP_ALIVES_MAX;
                             case SESSION_BYTES, REQUEST_BYTES, RESPONSE_BYTES -> Long.MAX_VALUE;

@@ -11,6 +11,8 @@ public enum Resource {
     REQUESTS,
     /** Streams, and requests that wait for other clients. */
     STREAMS,
+    /** Streams of keep-alives, which do not count as {@link #STREAMS}. */
+    KEEP_ALIVE_STREAMS,
     WATCHES,
     /** Keep-alive requests of leases in flight. */
     KEEP_ALIVES,

@@ -1,26 +1,27 @@
 package dev.ashlar.etcd.server;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-
+import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /**
- * One client's stream of signs of life for its leases. A client sends those of all its leases on one stream, so several are
- * under way at a time and share entries of the log. The answers come in the order of the requests. On one event loop.
+ * One client's stream of keep-alives. A client renews all its leases on one stream, so the requests go to the log without waiting
+ * for each other, and a slow sync only makes their batch larger. Responses keep the order of the requests. On one event loop.
  */
 final class KeepAlives implements StreamCalls.Requests {
-    static final int UNDER_WAY_MAX = 64;
+    /** Requests that a stream may always have in flight. Further ones need a permit of {@link Load#extraKeepAlives}. */
+    static final int OWN_IN_FLIGHT = 64;
 
     /** A request, and what ends its part of the load. */
     private record Waiting(Message request, Runnable end) {}
@@ -30,7 +31,7 @@ final class KeepAlives implements StreamCalls.Requests {
     private final MessageStream answers;
     private final Promise<Void> over = Promise.promise();
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    private final Deque<Future<ByteString>> underWay = new ArrayDeque<>();
+    private final Deque<Future<ByteString>> inFlight = new ArrayDeque<>();
     private boolean hasAllRequests;
     private boolean isProceeding;
 
@@ -79,16 +80,16 @@ final class KeepAlives implements StreamCalls.Requests {
             // Each step may make the other possible.
         }
         isProceeding = false;
-        if (hasAllRequests && waiting.isEmpty() && underWay.isEmpty()) {
+        if (hasAllRequests && waiting.isEmpty() && inFlight.isEmpty()) {
             end(Optional.empty());
         }
     }
 
     private boolean answerNext() {
-        if (underWay.isEmpty() || !underWay.element().isComplete()) {
+        if (inFlight.isEmpty() || !inFlight.element().isComplete()) {
             return false;
         }
-        Future<ByteString> answer = underWay.remove();
+        Future<ByteString> answer = inFlight.remove();
         if (answer.succeeded()) {
             answers.send(answer.result().toByteArray());
         } else {
@@ -98,13 +99,22 @@ final class KeepAlives implements StreamCalls.Requests {
     }
 
     private boolean askNext() {
-        if (waiting.isEmpty() || underWay.size() >= UNDER_WAY_MAX || answers.isFull()) {
+        if (waiting.isEmpty() || answers.isFull()) {
+            return false;
+        }
+        Semaphore extra = backend.load().extraKeepAlives();
+        boolean isExtra = inFlight.size() >= OWN_IN_FLIGHT;
+        // Responses that wait for an earlier one hold no permit, so the size needs a limit too.
+        if (isExtra && (inFlight.size() >= OWN_IN_FLIGHT + Load.EXTRA_KEEP_ALIVES || !extra.tryAcquire())) {
             return false;
         }
         Waiting next = waiting.remove();
         Future<ByteString> answer = backend.ask(Method.LEASE_KEEP_ALIVE, next.request(), caller);
-        underWay.add(answer);
+        inFlight.add(answer);
         answer.onComplete(done -> {
+            if (isExtra) {
+                extra.release();
+            }
             next.end().run();
             proceed();
         });

@@ -143,11 +143,19 @@ final class StreamCalls {
         });
         answers.whenRead(stream::proceed);
         caller.gone().onComplete(left -> streams.close(stream));
-        // As in etcd, the watches go on after the last request.
         return new Requests() {
             @Override
             public void receive(Message request) {
                 stream.receive((WatchRequest) request);
+            }
+
+            /** As in etcd, the watches go on after the last request. Without a watch, nothing can happen any more. */
+            @Override
+            public void end() {
+                stream.whenEmpty(() -> {
+                    streams.close(stream);
+                    answers.end(Optional.empty());
+                });
             }
 
             @Override

@@ -71,6 +71,7 @@ public final class WatchStream {
     private final Map<Long, Watcher> watchers = new TreeMap<>();
     private final WatchRequests requests;
     private Runnable whenReady = () -> {};
+    private Runnable whenEmpty = () -> {};
     private long nextId;
 
     /** Highest revision that is known to exist. A read of changes may reach further than {@link Backend#revision}. */
@@ -122,6 +123,12 @@ public final class WatchStream {
     /** Has a task run each time {@link #isReady} has turned true. */
     public void whenReady(Runnable task) {
         whenReady = task;
+    }
+
+    /** Has a task run when the stream has neither watches nor requests. The task must lead to {@link #close}. */
+    public void whenEmpty(Runnable task) {
+        whenEmpty = task;
+        proceed();
     }
 
     /** Ends all watches. */
@@ -177,6 +184,9 @@ public final class WatchStream {
             sendProgress();
         } finally {
             isProceeding = false;
+        }
+        if (watchers.isEmpty() && requests.size() == 0 && !isClosed) {
+            whenEmpty.run();
         }
         if (out.isFull()) {
             sender.isLateAt(newest);

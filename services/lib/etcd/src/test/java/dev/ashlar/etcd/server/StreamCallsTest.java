@@ -1,21 +1,12 @@
 package dev.ashlar.etcd.server;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Context;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
+import dev.ashlar.common.admission.Load;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.LeaderRequest;
 import dev.ashlar.etcd.proto.LeaderResponse;
@@ -26,12 +17,24 @@ import dev.ashlar.etcd.proto.RangeRequest.SortOrder;
 import dev.ashlar.etcd.proto.RangeRequest.SortTarget;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.RangeStreamResponse;
+import dev.ashlar.etcd.proto.WatchCancelRequest;
 import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.mvcc.EtcdError;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import io.vertx.core.Context;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams of answers, for a client that reads slowly. */
 class StreamCallsTest {
@@ -98,9 +101,10 @@ class StreamCallsTest {
         assertThat(client.awaitEnd()).contains(EtcdError.PERMISSION_DENIED);
     }
 
-    @Test
-    void signsOfLifeAreUnderWayTogetherAndAnsweredInOrder() throws Exception {
-        int leases = 3 * KeepAlives.UNDER_WAY_MAX;
+    /** Regression: a stream renewed 64 leases for each sync, so a slow disk ended the others. */
+    @ParameterizedTest
+    @CsvSource({"1000, 1000", "3000, 2112"})
+    void keepAlivesShareOneSyncAndGetResponsesInOrder(int leases, int inFlight) throws Exception {
         Promise<Void> release = Promise.promise();
         AtomicInteger asked = backend.holdAnswers(release.future());
         CompletableFuture<Integer> askedAtOnce = new CompletableFuture<>();
@@ -116,10 +120,11 @@ class StreamCallsTest {
             release.complete();
         });
 
-        assertThat(askedAtOnce.get()).isEqualTo(KeepAlives.UNDER_WAY_MAX);
+        assertThat(askedAtOnce.get()).isEqualTo(inFlight);
         for (int id = 1; id <= leases; id++) {
             assertThat(LeaseKeepAliveResponse.parseFrom(client.next()).getID()).isEqualTo(id);
         }
+        assertThat(backend.load().extraKeepAlives().availablePermits()).isEqualTo(Load.EXTRA_KEEP_ALIVES);
         assertThat(client.awaitEnd()).isEmpty();
     }
 
@@ -258,5 +263,35 @@ class StreamCallsTest {
         WatchResponse progress = WatchResponse.parseFrom(client.next());
         assertThat(progress.getEventsCount()).isZero();
         assertThat(progress.getHeader().getRevision()).isEqualTo(backend.revision());
+    }
+
+    @Test
+    void aStreamRenewsLeasesWhileOthersUseAllStreamsAndPermits() throws Exception {
+        Account account = backend.load().account();
+        account.empty(Resource.STREAMS).resize(account.max(Resource.STREAMS));
+        backend.load().extraKeepAlives().drainPermits();
+
+        call(Method.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setID(7).build());
+
+        assertThat(LeaseKeepAliveResponse.parseFrom(client.next()).getID()).isEqualTo(7);
+    }
+
+    /** jetcd closes a watch in this way. */
+    @Test
+    void aHalfClosedStreamEndsWithItsLastWatch() throws Exception {
+        loop.runOnContext(now -> {
+            StreamCalls.Requests requests =
+                    new StreamCalls(vertx, backend, streams).open(Method.WATCH, client.caller(), client);
+            WatchRequest.Builder request = WatchRequest.newBuilder();
+            requests.receive(request.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
+                    .build());
+            requests.receive(request.setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
+            requests.end();
+        });
+
+        assertThat(WatchResponse.parseFrom(client.next()).getCreated()).isTrue();
+        assertThat(WatchResponse.parseFrom(client.next()).getCanceled()).isTrue();
+        assertThat(client.awaitEnd()).isEmpty();
+        assertThat(backend.load().account().reserved(Resource.STREAMS)).isZero();
     }
 }
