@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.bootstrap;
 
+import dev.ashlar.common.disk.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -101,18 +102,6 @@ public final class FormationFile {
                 .append("\nstarted=")
                 .append(content.started())
                 .append('\n'));
-        Path written = directory.resolve(NAME + ".new");
-        try (FileChannel out = FileChannel.open(
-                written, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.ISO_8859_1));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        Files.move(written, directory.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel parent = FileChannel.open(directory, StandardOpenOption.READ)) {
-            parent.force(true);
-        }
+        DurableFile.replace(directory.resolve(NAME), text.toString().getBytes(StandardCharsets.ISO_8859_1));
     }
 }

@@ -14,8 +14,8 @@ import java.util.function.Function;
  * @param peerPort port to bind, 0 for any free port
  * @param addresses returns {@code host:port} of a node id, or an empty string while the address is unknown
  * @param heartbeatMs interval of a leader's heartbeats, in milliseconds
- * @param electionMs election timeout: how long followers wait for a silent leader, in milliseconds; the lease is 0.8 of
- *     it
+ * @param electionMs election timeout: how long followers wait for a silent leader, in milliseconds; the lease is at most
+ *     0.8 of it
  * @param segmentBytes size of a preallocated log segment
  * @param cacheBytes bytes of log entry payloads kept in memory; older payloads are read from the log again
  * @param minFreeBytes free disk space below which the log accepts no new entries

@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.common.disk.DurableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -87,17 +88,7 @@ final class LastStart {
         if (mark.isEmpty()) {
             return;
         }
-        Path written = path.resolveSibling("incarnation.new");
-        try (FileChannel out = FileChannel.open(
-                written, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer text = ByteBuffer.wrap((incarnation + "\n" + mark + "\n").getBytes(StandardCharsets.UTF_8));
-            while (text.hasRemaining()) {
-                out.write(text);
-            }
-            out.force(true);
-        }
-        Files.move(written, path, StandardCopyOption.ATOMIC_MOVE);
-        sync(path.getParent());
+        DurableFile.replace(path, (incarnation + "\n" + mark + "\n").getBytes(StandardCharsets.UTF_8));
         Files.deleteIfExists(registering);
     }
 

@@ -366,20 +366,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static void write(Path path, String beside, String name, String text) throws IOException {
-        Path written = path.resolve(beside);
-        try (FileChannel out = FileChannel.open(
-                written, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
         // The rename gives the disk its identity: a crash before it leaves an empty directory.
-        Files.move(written, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFile.replace(path.resolve(name), path.resolve(beside), text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static StartRefusedException unusable(Path path, IOException e) {

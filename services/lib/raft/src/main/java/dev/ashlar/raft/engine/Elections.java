@@ -66,6 +66,18 @@ final class Elections {
         return raft.role() == RaftRole.FOLLOWER && raft.leader() == null && nowNanos - untilNanos < 0;
     }
 
+    /**
+     * Adopts the term of a voter that refused a pre-vote because of its term. MicroRaft ignores that term, so a voter
+     * with the longer log and one with the higher term would refuse each other for ever.
+     */
+    void preVoteResponded(int term) {
+        RaftState raft = node.state();
+        // Other responses repeat the proposed term, which is one above ours.
+        if (raft.preCandidateState() != null && raft.leader() == null && term > raft.term() + 1) {
+            node.toFollower(term);
+        }
+    }
+
     /** Records that a voter has refused its vote. */
     void voteRefused() {
         refusedTerm = node.state().term();

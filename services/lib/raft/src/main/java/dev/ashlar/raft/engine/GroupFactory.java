@@ -55,6 +55,7 @@ final class GroupFactory {
 
     private final Engine engine;
     private final Timing timing;
+    private final VotePromise promise;
     private final Codec codec;
     private final PeerTransport transport;
     private final PayloadCache cache;
@@ -66,6 +67,7 @@ final class GroupFactory {
     GroupFactory(
             Engine engine,
             Timing timing,
+            VotePromise promise,
             Codec codec,
             PeerTransport transport,
             PayloadCache cache,
@@ -76,6 +78,7 @@ final class GroupFactory {
         this.reserve = reserve;
         this.engine = engine;
         this.timing = timing;
+        this.promise = promise;
         this.codec = codec;
         this.transport = transport;
         this.cache = cache;
@@ -196,10 +199,12 @@ final class GroupFactory {
             RaftStoreAdapter log,
             boolean mayHaveGrantedLease,
             int snapshotEvery) {
-        GroupPort port = new GroupPort(id, local, engine, timing, codec, log, transport, mayHaveGrantedLease);
+        // An earlier process may have made the last promise, or this one, before it reopened the replica.
+        long withheldNanos = mayHaveGrantedLease ? Math.max(promise.inheritedNanos(), promise.nanos()) : 0;
+        GroupPort port = new GroupPort(id, local, engine, timing, codec, log, transport, withheldNanos);
         SnapshotFetcher receiver =
                 new SnapshotFetcher(engine, transport, snapshots.resolve(id + "-" + local.replicaId()));
-        RaftReplica group = new RaftReplica(id, local, engine, state, log, port, timing, receiver, applyThread);
+        RaftReplica group = new RaftReplica(id, local, engine, state, log, port, timing, promise, receiver, applyThread);
         port.bind(group);
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(id)

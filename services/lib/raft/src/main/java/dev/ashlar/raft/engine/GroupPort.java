@@ -73,6 +73,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     private final Codec codec;
     private final RaftStoreAdapter log;
     private final PeerTransport peers;
+    private final AppendFlow flow;
     private final long noVotesUntilNanos;
     private final Map<RaftEndpoint, Long> peerClocks = new HashMap<>();
     private final Set<RaftEndpoint> awaitingCommitIndex = new LinkedHashSet<>();
@@ -94,7 +95,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
             Codec codec,
             RaftStoreAdapter log,
             PeerTransport peers,
-            boolean mayHaveGrantedLease) {
+            long votesWithheldNanos) {
         this.group = group;
         this.local = local;
         this.engine = engine;
@@ -103,11 +104,16 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         this.log = log;
         this.peers = peers;
         this.votedNanos = engine.clockNanos() - timing.candidateGraceNanos();
-        this.noVotesUntilNanos = engine.clockNanos() + (mayHaveGrantedLease ? timing.electionTimeoutNanos() : 0);
+        this.noVotesUntilNanos = engine.clockNanos() + votesWithheldNanos;
+        this.flow = new AppendFlow(timing);
     }
 
     void bind(RaftReplica group) {
         owner = group;
+    }
+
+    AppendFlow flow() {
+        return flow;
     }
 
     /** Whether this replica must not take part in the election that a message belongs to. */
@@ -242,6 +248,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
         if (isElectionBlocked(message)
+                || breaksOwnPromise(message)
                 || (asksForVotes(message) && (!isVoter() || owner.applier().hangs()))) {
             return;
         }
@@ -272,8 +279,9 @@ final class GroupPort implements RaftNodeExecutor, Transport {
             ShortLog.hint(owner.node(), refusal).ifPresent(hint -> engine.outbox()
                     .send(to.nodeId(), codec.encode(envelope, hint), requiredSync(hint)));
         }
+        RaftMessage admitted = message instanceof AppendEntriesRequest append ? flow.admit(owner.node(), target, append, engine.now()) : message;
         try {
-            engine.outbox().send(to.nodeId(), codec.encode(envelope, message), requiredSync(message));
+            engine.outbox().send(to.nodeId(), codec.encode(envelope, admitted), requiredSync(message));
         } catch (UncheckedIOException unreadable) {
             if (!(unreadable.getCause() instanceof LogCorruptException)) {
                 // MicroRaft logs the exception and tries again.
@@ -281,6 +289,14 @@ final class GroupPort implements RaftNodeExecutor, Transport {
             }
             log.damaged(unreadable);
         }
+    }
+
+    /**
+     * Whether a message would lead this replica to vote for itself while its {@link VotePromise} runs. MicroRaft requests
+     * pre-votes at once when the leader is missing from the committed members, which a lagging follower may not know.
+     */
+    private boolean breaksOwnPromise(RaftMessage message) {
+        return message instanceof PreVoteRequest && !owner.node().isLeaderHeartbeatTimeoutElapsed();
     }
 
     private static boolean asksForVotes(RaftMessage message) {

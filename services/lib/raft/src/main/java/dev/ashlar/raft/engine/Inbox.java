@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.model.message.PreVoteResponse;
+import io.microraft.model.message.PreVoteRequest;
 import java.util.List;
 
 import io.microraft.RaftEndpoint;
@@ -21,7 +23,7 @@ import dev.ashlar.raft.wire.ReadIndex;
  *
  * <ol>
  *   <li>Drops messages for an earlier replica on this node, and messages of an election in which this replica must not
- *       take part yet.
+ *       take part yet. Also drops the requests of a {@link StalledLeader}.
  *   <li>Reports to other classes that the leader is alive, what it has committed, and which voters respond to this
  *       replica when it leads (S2).
  *   <li>Passes an offered snapshot to {@link SnapshotFetcher} first, which holds it back until the files have arrived.
@@ -40,9 +42,11 @@ final class Inbox {
     private final SnapshotFetcher snapshots;
     private final StatusBoard status;
     private final Freshness freshness;
+    private final StalledLeader stalledLeader;
 
     Inbox(
             Engine engine,
+            Timing timing,
             RaftReplica group,
             GroupPort port,
             SnapshotFetcher snapshots,
@@ -54,9 +58,10 @@ final class Inbox {
         this.snapshots = snapshots;
         this.status = status;
         this.freshness = freshness;
+        this.stalledLeader = new StalledLeader(timing);
     }
 
-    void receive(Envelope envelope, RaftMessage message) {
+    void receive(Envelope envelope, RaftMessage message, long promiseNanos) {
         if (group.isStopped()
                 || envelope.toReplica() != group.local().replicaId()
                 || port.isElectionBlocked(message)
@@ -65,17 +70,26 @@ final class Inbox {
             return;
         }
         engine.touch(group);
+        RaftState raft = group.node().state();
         RaftMessage handled = message;
         switch (message) {
             case AppendEntriesRequest request -> {
+                if (stalledLeader.ignores(raft, request, engine.now())) {
+                    return;
+                }
                 leaderHeard(request, envelope.echoNanos());
                 handled = acceptedPart(request);
             }
-            case AppendEntriesSuccessResponse answer -> answered(answer.getSender(), answer.getTerm(), envelope);
+            case AppendEntriesSuccessResponse response -> responded(response, response.getFlowControlSequenceNumber(), envelope, promiseNanos);
             case AppendEntriesFailureResponse refusal -> {
-                answered(refusal.getSender(), refusal.getTerm(), envelope);
-                ShortLog.applyRefusal(group.node().state(), refusal);
+                // The refusal of an earlier term's request has no sequence number. It promises nothing, and may echo
+                // the clock of an earlier process on another machine.
+                if (refusal.getFlowControlSequenceNumber() != 0) {
+                    responded(refusal, refusal.getFlowControlSequenceNumber(), envelope, promiseNanos);
+                }
+                ShortLog.applyRefusal(raft, refusal);
             }
+            case InstallSnapshotRequest offer when offer.getSnapshotIndex() < raft.commitIndex() -> handled = asHeartbeat(offer);
             case InstallSnapshotRequest request -> {
                 status.leaderCommitted(request.getSnapshotIndex());
                 if (snapshots.isReady(group, request)) {
@@ -84,6 +98,8 @@ final class Inbox {
                 }
                 return;
             }
+            case PreVoteRequest request -> stalledLeader.preVoteRequested(raft, request, engine.now());
+            case PreVoteResponse vote -> group.elections().preVoteResponded(vote.getTerm());
             case VoteResponse vote -> {
                 if (!vote.isGranted()) {
                     group.elections().voteRefused();
@@ -113,12 +129,43 @@ final class Inbox {
         }
     }
 
-    private void answered(RaftEndpoint from, int term, Envelope envelope) {
+    private void responded(RaftMessage response, long sequence, Envelope envelope, long promiseNanos) {
+        if (!group.leads() || response.getTerm() != group.node().state().term()) {
+            return;
+        }
+        RaftEndpoint from = response.getSender();
         if (envelope.echoNanos() != 0) {
             engine.followerTimeout().recordResponseTime(engine.now() - envelope.echoNanos());
         }
-        group.leadership().acknowledged(from, term, envelope.echoNanos());
+        group.leadership().acknowledged(from, response.getTerm(), envelope.echoNanos(), promiseNanos);
         port.answered(from, envelope.sentNanos());
+        if (port.flow().responded(group.node(), from, sequence, engine.now())) {
+            engine.local(() -> {
+                if (!group.isStopped() && group.leads()) {
+                    group.node().sendAppendEntriesRequest(from);
+                }
+            });
+        }
+    }
+
+    /**
+     * Converts the offer of a snapshot below the commit index, to which MicroRaft would never respond. The response to
+     * this heartbeat tells the leader to continue at the commit index.
+     */
+    private AppendEntriesRequest asHeartbeat(InstallSnapshotRequest offer) {
+        return group.node()
+                .getModelFactory()
+                .createAppendEntriesRequestBuilder()
+                .setGroupId(offer.getGroupId())
+                .setSender(offer.getSender())
+                .setTerm(offer.getTerm())
+                .setPreviousLogIndex(offer.getSnapshotIndex())
+                .setPreviousLogTerm(offer.getSnapshotTerm())
+                .setCommitIndex(offer.getSnapshotIndex())
+                .setQuerySequenceNumber(offer.getQuerySequenceNumber())
+                .setFlowControlSequenceNumber(offer.getFlowControlSequenceNumber())
+                .setLogEntries(List.of())
+                .build();
     }
 
     /**

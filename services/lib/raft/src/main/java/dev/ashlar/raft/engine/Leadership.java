@@ -53,10 +53,10 @@ final class Leadership {
     private final Map<Endpoint, Long> failedTransfers = new HashMap<>();
 
     /** @param transferEnded runs when commands may be proposed again, or must be refused */
-    Leadership(Timing timing, FollowerTimeout followerTimeout, Runnable transferEnded) {
+    Leadership(Timing timing, VotePromise promise, FollowerTimeout followerTimeout, Runnable transferEnded) {
         this.timing = timing;
         this.followerTimeout = followerTimeout;
-        this.lease = new Lease(timing);
+        this.lease = new Lease(promise.nanos());
         this.transferEnded = transferEnded;
     }
 
@@ -76,8 +76,8 @@ final class Leadership {
      * Records that a voter responded to a request of a term, sent at {@code sentNanos} (0 when the response does not
      * say).
      */
-    void acknowledged(RaftEndpoint from, int term, long sentNanos) {
-        lease.acknowledged(from, term, sentNanos);
+    void acknowledged(RaftEndpoint from, int term, long sentNanos, long promiseNanos) {
+        lease.acknowledged(from, term, sentNanos, promiseNanos);
         transfer.filter(waiting -> waiting.target.equals(from)).ifPresent(waiting -> waiting.answered(sentNanos));
     }
 
@@ -139,7 +139,8 @@ final class Leadership {
     }
 
     /**
-     * Whether enough voters for a commit have responded recently: of four voters that is two, this leader included.
+     * Whether enough voters for a commit have responded recently: of four voters that is two, this leader included,
+     * but three for the first entry of the term ({@link OwnCopy}).
      * MicroRaft also counts learners, which have no vote: a leader that is cut off together with a learner would stay
      * leader for good, and its reads would wait as long.
      */
@@ -151,7 +152,7 @@ final class Leadership {
                 .sorted()
                 .toArray();
         int self = raft.isVotingMember(node.getLocalEndpoint()) ? 1 : 0;
-        int needed = raft.logReplicationQuorumSize() - self;
+        int needed = (isCaughtUp() ? raft.logReplicationQuorumSize() : raft.leaderElectionQuorumSize()) - self;
         long silentMs = needed == 0 ? 0 : node.getClock().millis() - voters[voters.length - needed];
         return timing.realNanos(silentMs, TimeUnit.MILLISECONDS)
                 < followerTimeout.adaptedNanos(timing.electionTimeoutNanos());

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.transport.PeerHandler;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,10 +13,10 @@ import io.microraft.RaftEndpoint;
  *
  * <ol>
  *   <li>Every append request carries the leader's clock at send time, and the response echoes it.
- *   <li>A follower that accepts a request refuses its vote for one election timeout. It measures from the receipt,
- *       which is later than the send time.
- *   <li>The lease ends 0.8 election timeouts after the latest send time that a majority of the voters has echoed; the
- *       leader counts itself with the present time. The margin allows clock rates to differ by a quarter.
+ *   <li>A follower that accepts a request withholds its vote for the time of its {@link VotePromise}. It measures from
+ *       the receipt, which is later than the send time.
+ *   <li>A response supports the lease for 0.8 of that promise from the echoed time, which allows clock rates to differ
+ *       by a quarter. The lease lasts while a majority of the voters supports it, the leader included.
  *   <li>The lease is valid only after an entry of the leader's own term has been applied, and not from the moment a
  *       leadership transfer is tried, because a transfer lets voters vote before the timeout. After a failed transfer
  *       the message that triggers the election may still arrive late, so the lease stays suspended until the target
@@ -26,7 +27,8 @@ import io.microraft.RaftEndpoint;
  * from Ongaro's dissertation, §6.4.1; the echoed send time makes the lease independent of the network delay.
  */
 final class Lease {
-    private final Timing timing;
+    private final long ownPromiseNanos;
+    /** For each voter, the time until which it supports the lease. */
     private final Map<RaftEndpoint, Long> acknowledged = new HashMap<>();
     private int term;
     /** Whether an entry of the present term was applied. */
@@ -37,8 +39,14 @@ final class Lease {
     /** Like {@link #untilNanos}, but also extended while the lease is suspended. */
     private volatile long confirmedUntilNanos = Long.MIN_VALUE;
 
-    Lease(Timing timing) {
-        this.timing = timing;
+    Lease(long ownPromiseNanos) {
+        this.ownPromiseNanos = ownPromiseNanos;
+    }
+
+    /** For how long a promise supports the lease. A longer one than the leader's own would make {@link #ageMs} wrong. */
+    private long supportNanos(long promiseNanos) {
+        long stated = promiseNanos == PeerHandler.NO_PROMISE ? VotePromise.DEFAULT_NANOS : promiseNanos;
+        return Math.min(stated, ownPromiseNanos) / 10 * 8;
     }
 
     boolean valid(long nowNanos) {
@@ -61,7 +69,7 @@ final class Lease {
         long until = confirmedUntilNanos;
         return until == Long.MIN_VALUE
                 ? Long.MAX_VALUE
-                : Math.max(0, (nowNanos - until + timing.leaseNanos()) / 1_000_000);
+                : Math.max(0, (nowNanos - until + supportNanos(ownPromiseNanos)) / 1_000_000);
     }
 
     int term() {
@@ -105,9 +113,9 @@ final class Lease {
     }
 
     /** Records that a voter responded to a request of this term, sent at {@code sentNanos}. */
-    void acknowledged(RaftEndpoint from, int inTerm, long sentNanos) {
+    void acknowledged(RaftEndpoint from, int inTerm, long sentNanos, long promiseNanos) {
         if (inTerm == term && sentNanos != 0) {
-            acknowledged.merge(from, sentNanos, Math::max);
+            acknowledged.merge(from, sentNanos + supportNanos(promiseNanos), Math::max);
         }
     }
 
@@ -119,18 +127,18 @@ final class Lease {
         long[] times = new long[otherVoters.size() + (localVotes ? 1 : 0)];
         int known = 0;
         for (RaftEndpoint voter : otherVoters) {
-            Long sentNanos = acknowledged.get(voter);
-            if (sentNanos != null) {
-                times[known++] = sentNanos;
+            Long until = acknowledged.get(voter);
+            if (until != null) {
+                times[known++] = until;
             }
         }
         if (localVotes) {
-            times[known++] = nowNanos;
+            times[known++] = nowNanos + supportNanos(ownPromiseNanos);
         }
         int majority = times.length / 2 + 1;
         if (known >= majority) {
             Arrays.sort(times, 0, known);
-            confirmedUntilNanos = times[known - majority] + timing.leaseNanos();
+            confirmedUntilNanos = times[known - majority];
             if (state == State.OPEN) {
                 untilNanos = confirmedUntilNanos;
             }

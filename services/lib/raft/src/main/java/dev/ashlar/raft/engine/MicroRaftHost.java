@@ -52,6 +52,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
 
     private final HostOptions options;
     private final Timing timing;
+    private final VotePromise promise;
     private final Codec codec = new Codec(new Models());
     /** Replicas in the log that have not been started. Engine thread only. */
     private final Map<Integer, StoredGroup> stored;
@@ -70,6 +71,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     private MicroRaftHost(Vertx vertx, HostOptions options, SharedLog log, boolean allEntriesHeavy) throws IOException {
         this.options = options;
         this.timing = new Timing(options.heartbeatMs(), options.electionMs());
+        this.promise = VotePromise.open(options.dataDir(), timing);
         this.log = log;
         this.stored = new HashMap<>(log.groups());
         stored.forEach((group, found) -> replicas.put(group, found.local().replicaId()));
@@ -80,6 +82,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
         this.factory = new GroupFactory(
                 engine,
                 timing,
+                promise,
                 codec,
                 transport,
                 new PayloadCache(options.cacheBytes()),
@@ -113,6 +116,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
             host.loop.start(
                     host.transport.eventLoop(), host.engine::turn, e -> host.engine.fail("a turn failed: " + e, e));
             host.engine.post(host::housekeep);
+            host.engine.post(host::expireInheritedPromise);
             return host;
         } catch (IOException | RuntimeException e) {
             log.close();
@@ -123,6 +127,10 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     /** The port on which peers reach this process. */
     public int peerPort() {
         return transport.port();
+    }
+
+    private void expireInheritedPromise() {
+        engine.schedule(promise.inheritedNanos(), () -> applyThread.execute(promise::forgetInherited));
     }
 
     private void housekeep() {
@@ -255,13 +263,18 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     }
 
     @Override
-    public void onFrame(String fromNodeId, byte[] frame) {
+    public long votePromiseNanos() {
+        return promise.nanos();
+    }
+
+    @Override
+    public void onFrame(String fromNodeId, long votePromiseNanos, byte[] frame) {
         try {
             Envelope envelope = Codec.envelope(frame);
             RaftReplica group = running.get(envelope.group());
             if (group != null && !engine.blocked()) {
                 var message = codec.decode(fromNodeId, frame);
-                engine.post(() -> group.receive(envelope, message));
+                engine.post(() -> group.receive(envelope, message, votePromiseNanos));
             }
         } catch (WireException e) {
             LOG.warn("dropped a malformed frame of {} bytes from {}: {}", frame.length, fromNodeId, e.getMessage());

@@ -8,7 +8,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 
 import dev.ashlar.raft.wire.Entry;
 
-/** Reduces a leader's append request to the entries that need no disk space. */
+/** Reduces a leader's append request to some of its entries. */
 final class PartOfRequest {
     private PartOfRequest() {}
 
@@ -22,6 +22,11 @@ final class PartOfRequest {
         List<LogEntry> stored = request.getLogEntries().stream()
                 .takeWhile(entry -> entry.getIndex() <= last || ((Entry) entry).payloadBytes() == 0)
                 .toList();
+        return of(raft, request, stored, 0);
+    }
+
+    /** The request with a prefix of its entries, and with the sequence number that the response is to repeat. */
+    static AppendEntriesRequest of(RaftNodeImpl raft, AppendEntriesRequest request, List<LogEntry> entries, long sequence) {
         return raft.getModelFactory()
                 .createAppendEntriesRequestBuilder()
                 .setGroupId(request.getGroupId())
@@ -31,8 +36,8 @@ final class PartOfRequest {
                 .setPreviousLogTerm(request.getPreviousLogTerm())
                 .setCommitIndex(request.getCommitIndex())
                 .setQuerySequenceNumber(request.getQuerySequenceNumber())
-                .setFlowControlSequenceNumber(0)
-                .setLogEntries(stored)
+                .setFlowControlSequenceNumber(sequence)
+                .setLogEntries(entries)
                 .build();
     }
 }

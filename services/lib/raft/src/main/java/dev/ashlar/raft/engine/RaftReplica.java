@@ -70,6 +70,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
             RaftStoreAdapter log,
             GroupPort port,
             Timing timing,
+            VotePromise promise,
             SnapshotFetcher snapshots,
             ApplyThread applyThread) {
         this.id = id;
@@ -80,7 +81,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.port = port;
         this.snapshots = snapshots;
         this.timing = timing;
-        this.leadership = new Leadership(timing, engine.followerTimeout(), this::transferEnded);
+        this.leadership = new Leadership(timing, promise, engine.followerTimeout(), this::transferEnded);
         this.ownCopy = new OwnCopy(leadership);
         this.diskHandOver = new DiskHandOver(leadership);
         this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
@@ -92,7 +93,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.barriers = new ReadBarriers(engine, this);
         this.followerReads = new FollowerReads(engine, this, port, barriers);
         this.freshness = new Freshness(engine.clockNanos());
-        this.inbox = new Inbox(engine, this, port, snapshots, status, freshness);
+        this.inbox = new Inbox(engine, timing, this, port, snapshots, status, freshness);
         this.reconfiguration = new Reconfiguration(engine, this, leadership);
     }
 
@@ -260,9 +261,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     // ---- engine thread: peers
 
-    /** Handles a message for this replica. */
-    void receive(Envelope envelope, RaftMessage message) {
-        inbox.receive(envelope, message);
+    /** Handles a message for this replica, whose sender has stated this {@link VotePromise}. */
+    void receive(Envelope envelope, RaftMessage message, long promiseNanos) {
+        inbox.receive(envelope, message, promiseNanos);
     }
 
     /** Called when the connection to a peer is up. */

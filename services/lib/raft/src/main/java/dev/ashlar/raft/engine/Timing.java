@@ -85,11 +85,6 @@ final class Timing {
         return 2 * heartbeatMs * 1_000_000;
     }
 
-    /** Length of a lease: shorter than the election timeout, for clocks that run at different rates. */
-    long leaseNanos() {
-        return electionTimeoutNanos() / 10 * 8;
-    }
-
     /**
      * Nanoseconds until the next common time for the heartbeats of all groups: more than 0, at most one heartbeat
      * period.

@@ -125,7 +125,7 @@ final class Acceptor {
     }
 
     private void link(NetSocket socket, Hello hello, Buffer rest) {
-        InboundLink link = new InboundLink(local, socket, hello.fromNodeId(), hello.incarnation());
+        InboundLink link = new InboundLink(local, socket, hello);
         InboundLink old = links.put(hello.fromNodeId(), link);
         if (old != null) {
             old.close();

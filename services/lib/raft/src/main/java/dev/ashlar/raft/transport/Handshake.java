@@ -17,7 +17,7 @@ final class Handshake {
      * Minor protocol version. Peers with different ones are compatible: the newer version only adds or omits what the
      * other does not need.
      */
-    static final int MINOR = 2;
+    static final int MINOR = 3;
     /** First minor version whose snapshot requests may list the files that the receiver already has. */
     static final int MINOR_WITH_HELD_FILES = 1;
     /** First minor version that answers a follower's question for the read index. */
@@ -49,10 +49,11 @@ final class Handshake {
      * First message, from the dialling process.
      *
      * @param toNodeId the intended peer, since its address may have been reused by another process
-     * @param proof see {@link dev.ashlar.raft.PeerSecurity}. It comes last: older versions neither write nor read it
+     * @param proof see {@link dev.ashlar.raft.PeerSecurity}. Older versions neither write nor read it
+     * @param votePromiseNanos see {@link PeerHandler#votePromiseNanos}. Minor versions below 3 neither write nor read it
      */
     record Hello(
-            Purpose purpose, String clusterId, String fromNodeId, long incarnation, String toNodeId, String proof) {}
+            Purpose purpose, String clusterId, String fromNodeId, long incarnation, String toNodeId, String proof, long votePromiseNanos) {}
 
     /**
      * Response of the accepting process.
@@ -71,9 +72,8 @@ final class Handshake {
         putText(body, hello.clusterId);
         putText(body, hello.fromNodeId);
         putText(body, hello.toNodeId);
-        if (!hello.proof.isEmpty()) {
-            putText(body, hello.proof);
-        }
+        putText(body, hello.proof);
+        body.putLong(hello.votePromiseNanos);
         return envelope(body.flip());
     }
 
@@ -95,7 +95,8 @@ final class Handshake {
                     getText(body),
                     incarnation,
                     getText(body),
-                    body.hasRemaining() ? getText(body) : "");
+                    body.hasRemaining() ? getText(body) : "",
+ body.hasRemaining() ? body.getLong() : PeerHandler.NO_PROMISE);
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }

@@ -11,17 +11,19 @@ final class InboundLink implements FrameReader.Sink {
 
     final String nodeId;
     final long incarnation;
+    private final long votePromiseNanos;
     private final NetSocket socket;
     private final Local local;
     private final FrameReader reader = new FrameReader(this);
     private long silentNanos;
     private boolean closed;
 
-    InboundLink(Local local, NetSocket socket, String nodeId, long incarnation) {
+    InboundLink(Local local, NetSocket socket, Handshake.Hello hello) {
         this.local = local;
         this.socket = socket;
-        this.nodeId = nodeId;
-        this.incarnation = incarnation;
+        this.nodeId = hello.fromNodeId();
+        this.incarnation = hello.incarnation();
+        this.votePromiseNanos = hello.votePromiseNanos();
     }
 
     void received(Buffer part) {
@@ -46,7 +48,7 @@ final class InboundLink implements FrameReader.Sink {
         }
         local.counters().framesReceived.increment();
         try {
-            local.handler().onFrame(nodeId, payload);
+            local.handler().onFrame(nodeId, votePromiseNanos, payload);
         } catch (RuntimeException e) {
             LOG.error("cannot handle a frame of {} bytes from {}", payload.length, nodeId, e);
         }

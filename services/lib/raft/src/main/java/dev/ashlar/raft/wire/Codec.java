@@ -31,7 +31,7 @@ public final class Codec {
      * entries that it received, and the leader continues from there. So a frame stays far below
      * {@code Limits.PEER_FRAME_BYTES_MAX}.
      */
-    static final int APPEND_BYTES_SOFT_MAX = 4 << 20;
+    public static final int APPEND_BYTES_SOFT_MAX = 4 << 20;
 
     private static final int FORMAT = 1;
     private static final int ENTRY_HEADER_BYTES = 17;

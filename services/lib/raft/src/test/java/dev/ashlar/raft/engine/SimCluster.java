@@ -31,7 +31,7 @@ final class SimCluster {
     final int groupCount;
     final int snapshotEvery;
     /** For {@link #readsJoinSentQuestions}: time between the question and the read that joins it. */
-    private static final long JOINS_AFTER_NANOS = 1_000_000;
+    private static final long JOINS_AFTER_NANOS = 3_000_000;
 
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
     private final Map<Integer, List<Long>> acknowledged = new HashMap<>();
@@ -68,6 +68,8 @@ final class SimCluster {
     /** Nodes that start without replicas. Must be set before the start. */
     final Set<String> spares = new HashSet<>();
 
+    /** Size of a log segment. Must be set before the start. */
+    int segmentBytes = 64 << 10;
     /** Target size of a node's log. Must be set before the node starts. */
     long logTargetBytes = 512 << 10;
 
@@ -230,16 +232,26 @@ final class SimCluster {
         }
     }
 
-    private String describe(int group) {
+    String describe(int group) {
         StringBuilder text = new StringBuilder();
         for (SimNode node : nodes()) {
             if (node.isUp() && node.group(group) != null) {
                 text.append("\n  ")
                         .append(node.isPaused() ? "(paused) " : "")
+.append(node.diskIsHanging() ? "(disk hangs) " : "")
                         .append(node.group(group).status());
             }
         }
         return text.toString();
+    }
+
+    long submittedCount() {
+        return nextCommand - 1;
+    }
+
+    /** Whether a command was acknowledged that is not among the first {@code submitted} ones. */
+    boolean hasAcknowledgedAfter(int group, long submitted) {
+        return !acknowledged.get(group).isEmpty() && acknowledged.get(group).getLast() > submitted;
     }
 
     int acknowledgedCount() {

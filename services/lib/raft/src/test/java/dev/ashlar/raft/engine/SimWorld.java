@@ -19,10 +19,23 @@ final class SimWorld {
     private long nowNanos = 1_000_000_000L;
     private long sequence;
 
-    /** Treatment of the frames in one direction between two nodes. */
-    record Rule(double dropProbability, long extraDelayNanos, boolean reorder) {
+    /**
+     * Treatment of the frames in one direction between two nodes.
+     *
+     * @param duplicateProbability chance that a frame arrives a second time, up to three seconds later
+     * @param bytesPerSecond bandwidth; 0 for no limit
+     */
+    record Rule(double dropProbability, long extraDelayNanos, boolean reorder, double duplicateProbability, long bytesPerSecond) {
         static final Rule OPEN = new Rule(0, 0, false);
         static final Rule CUT = new Rule(1, 0, false);
+
+        Rule(double dropProbability, long extraDelayNanos, boolean reorder) {
+            this(dropProbability, extraDelayNanos, reorder, 0, 0);
+        }
+
+        static Rule slow(long bytesPerSecond, long delayNanos) {
+            return new Rule(0, delayNanos, false, 0, bytesPerSecond);
+        }
     }
 
     private record Link(String from, String to) {}
@@ -36,6 +49,8 @@ final class SimWorld {
     }
 
     private final Map<Link, Long> lastArrival = new HashMap<>();
+    private final Map<Link, Long> busyUntil = new HashMap<>();
+    private final Map<Link, Long> sentBytes = new HashMap<>();
     private final Map<Link, Integer> delivered = new HashMap<>();
 
     SimWorld(long seed) {
@@ -82,19 +97,33 @@ final class SimWorld {
     }
 
     /** Delivers after 0.1 to 3 ms, in order unless the rule says otherwise, or never. */
-    void deliver(String from, String to, Runnable arrival) {
+    void deliver(String from, String to, int bytes, Runnable arrival) {
         Link link = new Link(from, to);
         Rule rule = rules.getOrDefault(link, Rule.OPEN);
         if (random.nextDouble() < rule.dropProbability) {
             return;
         }
-        long at = nowNanos + 100_000 + random.nextLong(2_900_000) + rule.extraDelayNanos;
+        long sent = nowNanos;
+        if (rule.bytesPerSecond > 0) {
+            sent = Math.max(sent, busyUntil.getOrDefault(link, 0L)) + bytes * 1_000_000_000L / rule.bytesPerSecond;
+            busyUntil.put(link, sent);
+        }
+        long at = sent + 100_000 + random.nextLong(2_900_000) + rule.extraDelayNanos;
         if (!rule.reorder) {
             at = Math.max(at, lastArrival.getOrDefault(link, 0L));
             lastArrival.put(link, at);
         }
         delivered.merge(link, 1, Integer::sum);
+        sentBytes.merge(link, (long) bytes, Long::sum);
         at(at - nowNanos, arrival);
+        if (rule.duplicateProbability > 0 && random.nextDouble() < rule.duplicateProbability) {
+            at(at - nowNanos + random.nextLong(3_000_000_000L), arrival);
+        }
+    }
+
+    /** Size of the frames that were delivered or are in flight. */
+    long sentBytes(String from, String to) {
+        return sentBytes.getOrDefault(new Link(from, to), 0L);
     }
 
     /** Number of frames that were delivered or are in flight. */

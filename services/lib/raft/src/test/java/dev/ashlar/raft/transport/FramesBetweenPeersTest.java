@@ -58,6 +58,17 @@ class FramesBetweenPeersTest {
                         () -> assertThat(a.stats().peers().get(B).queuedBytes()).isZero());
     }
 
+    @Test
+    void aFrameArrivesWithTheVotePromiseOfItsSender() throws Exception {
+        inboxA.ownPromiseNanos = 600_000_000;
+        TcpTransport a = peers.start(A, inboxA);
+        peers.start(B, inboxB);
+
+        turn(a, () -> a.send(B, frame(1, 4)));
+
+        await().untilAsserted(() -> assertThat(inboxB.peerPromiseNanos).isEqualTo(600_000_000));
+    }
+
     private static void sendTen(TcpTransport from, String to, int first, Random sizes) {
         for (int number = first; number < first + 10; number++) {
             from.send(to, frame(number, 4 + sizes.nextInt(3_000)));

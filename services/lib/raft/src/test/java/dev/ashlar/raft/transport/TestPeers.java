@@ -35,6 +35,8 @@ final class TestPeers implements AutoCloseable {
 
     /** Records the received frames. */
     static class Inbox implements PeerHandler {
+        volatile long ownPromiseNanos;
+        volatile long peerPromiseNanos;
         final List<Received> frames = new CopyOnWriteArrayList<>();
         final List<String> reachable = new CopyOnWriteArrayList<>();
         volatile Snapshots snapshots = group -> {
@@ -44,7 +46,13 @@ final class TestPeers implements AutoCloseable {
         record Received(String from, int number, int bytes) {}
 
         @Override
-        public void onFrame(String fromNodeId, byte[] frame) {
+        public long votePromiseNanos() {
+            return ownPromiseNanos;
+        }
+
+        @Override
+        public void onFrame(String fromNodeId, long votePromiseNanos, byte[] frame) {
+            peerPromiseNanos = votePromiseNanos;
             frames.add(new Received(fromNodeId, ByteBuffer.wrap(frame).getInt(), frame.length));
         }
 

@@ -1,0 +1,100 @@
+package dev.ashlar.raft.engine;
+
+import dev.ashlar.raft.wire.Codec;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.LeaderState;
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.message.AppendEntriesRequest;
+
+import dev.ashlar.raft.wire.Entry;
+
+/**
+ * Flow control of a leader's append requests. MicroRaft repeats a request after one or two heartbeat periods without a
+ * response, and the copies would fill a slow link.
+ *
+ * <ol>
+ *   <li>While entries are in flight, a repeated request leaves without them, as a probe. Frames arrive in order, so a
+ *       response to a probe shows that the entries or their acknowledgement were lost. Only then are they sent again.
+ *   <li>A request has as many bytes as the follower last acknowledged in half an election timeout, since heartbeats
+ *       queue behind the request.
+ * </ol>
+ *
+ * <p>Engine thread only.
+ */
+final class AppendFlow {
+    /** The smallest limit for the entries of a request. */
+    private static final long LIMIT_BYTES_MIN = 512 << 10;
+
+    private final Timing timing;
+    /** MicroRaft has a new key for each member and term. */
+    private final Map<FollowerState, Window> windows = new WeakHashMap<>();
+
+    private static final class Window {
+        private long limitBytes = LIMIT_BYTES_MIN;
+        /** Sequence number of the request whose entries are in flight; 0 for none. */
+        private long sequence;
+
+        private long previousIndex;
+        private long sentBytes;
+        private long sentNanos;
+    }
+
+    AppendFlow(Timing timing) {
+        this.timing = timing;
+    }
+
+    /** Returns the part of a request that may be sent now. */
+    AppendEntriesRequest admit(RaftNodeImpl node, RaftEndpoint target, AppendEntriesRequest request, long nowNanos) {
+        List<LogEntry> entries = request.getLogEntries();
+        if (entries.isEmpty()) {
+            return request;
+        }
+        long sequence = request.getFlowControlSequenceNumber();
+        Window window = windows.computeIfAbsent(node.state().leaderState().getFollowerState(target), _ -> new Window());
+        if (window.sequence != 0 && window.previousIndex == request.getPreviousLogIndex()) {
+            return PartOfRequest.of(node, request, List.of(), sequence);
+        }
+        int count = 0;
+        long bytes = 0;
+        for (LogEntry entry : entries) {
+            int size = ((Entry) entry).payloadBytes();
+            if (count > 0 && bytes + size > window.limitBytes) {
+                break;
+            }
+            bytes += size;
+            count++;
+        }
+        window.sequence = sequence;
+        window.previousIndex = request.getPreviousLogIndex();
+        window.sentBytes = bytes;
+        window.sentNanos = nowNanos;
+        return count == entries.size() ? request : PartOfRequest.of(node, request, entries.subList(0, count), sequence);
+    }
+
+    /**
+     * Records a response of the present term, before MicroRaft handles it.
+     *
+     * @return whether the entries in flight were lost, so that the caller should send the next request
+     */
+    boolean responded(RaftNodeImpl node, RaftEndpoint from, long sequence, long nowNanos) {
+        LeaderState leader = node.state().leaderState();
+        FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(from);
+        Window window = windows.get(follower);
+        if (window == null || window.sequence == 0 || sequence < window.sequence) {
+            return false;
+        }
+        boolean lost = sequence > window.sequence;
+        long fitting = window.sentBytes * (timing.electionTimeoutNanos() / 2) / Math.max(1, nowNanos - window.sentNanos);
+        window.limitBytes = Math.clamp(lost ? 0 : fitting, LIMIT_BYTES_MIN, Codec.APPEND_BYTES_SOFT_MAX);
+        window.sequence = 0;
+        // MicroRaft would wait for the response to the last probe.
+        follower.resetRequestBackoff();
+        return lost;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.ashlar.raft.engine;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+import dev.ashlar.common.disk.DurableFile;
+
+/**
+ * The time for which the voters of this process withhold their votes after a request of their leader. Peers learn it in
+ * the handshake, and a leader's {@link Lease} relies on it (S2).
+ *
+ * <p>A promise outlives its process, and the next process may have a shorter election timeout. So the data directory
+ * records a promise before it is made. No file stands for the default, which covers all that a leader assumes of
+ * release 0.3.0.
+ *
+ * @param nanos the promise of this process: its election timeout, or less if that could not be recorded
+ * @param inheritedNanos the longest promise of an earlier process that may still be running at the start
+ */
+record VotePromise(Path file, long nanos, long inheritedNanos) {
+    /** The default election timeout of the releases that state no promise. */
+    static final long DEFAULT_NANOS = 1_500_000_000L;
+
+    private static final Logger LOG = LoggerFactory.getLogger(VotePromise.class);
+
+    static VotePromise open(Path dataDir, Timing timing) throws IOException {
+        Path file = dataDir.resolve("vote-promise");
+        long inherited = read(file);
+        long wanted = timing.electionTimeoutNanos();
+        return new VotePromise(file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited);
+    }
+
+    /** Spares the next process the wait for the inherited promise, which must have expired. Blocks on the disk. */
+    void forgetInherited() {
+        if (nanos < inheritedNanos) {
+            write(file, nanos);
+        }
+    }
+
+    private static long read(Path file) throws IOException {
+        String millis;
+        try {
+            millis = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+        } catch (NoSuchFileException none) {
+            return DEFAULT_NANOS;
+        }
+        if (!millis.matches("[1-9][0-9]{0,8}")) {
+            throw new IOException(file + " is damaged. Nothing was changed. Delete the file once this process has been"
+                    + " down for its previous ASHLAR_ELECTION_MS, and start it again");
+        }
+        return Long.parseLong(millis) * 1_000_000;
+    }
+
+    private static boolean write(Path file, long nanos) {
+        try {
+            DurableFile.replace(file, (nanos / 1_000_000 + "\n").getBytes(StandardCharsets.ISO_8859_1));
+            return true;
+        } catch (IOException e) {
+            LOG.warn("cannot record the election timeout in {}; this is safe, and the next start retries: {}", file, e.toString());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.ashlar.raft.engine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Replication to a follower behind a slow or lossy link. */
+class AppendFlowTest extends SimScenarioTest {
+
+    private static final int VALUE_BYTES = 100_000;
+
+    @Test
+    void eachEntryCrossesASlowLinkOnceAndTheFollowerKeepsItsLeader() {
+        cluster = new SimCluster(7, 3, 1, 1_000, directory);
+        cluster.segmentBytes = 8 << 20;
+        cluster.logTargetBytes = 64 << 20;
+        begin();
+        cluster.world.rule(a.id, b.id, SimWorld.Rule.slow(2_000_000, SECOND / 50));
+
+        for (int i = 0; i < 120; i++) {
+            cluster.submit(0, VALUE_BYTES);
+            cluster.world.runFor(SECOND / 200);
+        }
+        // The link needs six seconds.
+        for (int i = 0; i < 70; i++) {
+            cluster.world.runFor(SECOND / 10);
+            assertThat(b.group(0).elections().followsLeader()).isTrue();
+        }
+
+        assertThat(cluster.acknowledgedCount()).isEqualTo(120);
+        cluster.checkConverged();
+        assertThat(cluster.world.sentBytes(a.id, b.id)).isLessThan(125 * VALUE_BYTES);
+    }
+
+    @Test
+    void lostEntriesAreSentAgain() {
+        start(3);
+        c.kill();
+        cluster.world.rule(a.id, b.id, SimWorld.Rule.CUT);
+        cluster.submit(0);
+        cluster.world.runFor(SECOND / 10);
+
+        cluster.world.heal();
+        cluster.world.runFor(SECOND / 3);
+
+        assertThat(cluster.acknowledgedCount()).isOne();
+    }
+}

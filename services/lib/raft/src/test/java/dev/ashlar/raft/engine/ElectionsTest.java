@@ -1,0 +1,74 @@
+package dev.ashlar.raft.engine;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** A majority that can communicate elects one leader. */
+class ElectionsTest extends SimScenarioTest {
+    /** A has the longer log, B a term that is higher by two, and C is lost. */
+    @Test
+    void twoOfThreeVotersElectALeaderWhateverTheirTerms() {
+        start(3);
+        int term = term(a);
+        cluster.world.isolate(a.id, cluster.others(a));
+        cluster.submit(0);
+        // The first election of the others fails, as after a split vote.
+        until(() -> term(b) > term || term(c) > term);
+        cluster.world.isolate(b.id, Set.of(c.id));
+        cluster.world.runFor(4 * SECOND);
+        cluster.world.rule(b.id, c.id, SimWorld.Rule.OPEN);
+        cluster.world.rule(c.id, b.id, SimWorld.Rule.OPEN);
+        until(() -> b.group(0).leads() || c.group(0).leads());
+        SimNode winner = b.group(0).leads() ? b : c;
+        assertThat(term(winner)).as("setup").isEqualTo(term + 2);
+        winner.kill();
+
+        cluster.world.heal();
+        cluster.world.runFor(600 * SECOND);
+        for (SimNode survivor : List.of(a, winner == b ? c : b)) {
+            survivor.kill();
+            survivor.start();
+        }
+        assertWrites(60);
+    }
+
+    @Test
+    void aRestartedVoterKeepsItsVote() {
+        start(3);
+        a.kill();
+        a.start();
+        assertThat(a.group(0).node().state().votedEndpoint())
+                .isEqualTo(a.group(0).node().getLocalEndpoint());
+    }
+
+
+    @Test
+    void aFollowerAbandonsALeaderThatCannotCommitWhenAnotherVoterIsAvailable() {
+        start(3);
+
+        a.diskHangs();
+        cluster.world.isolate(a.id, Set.of(c.id));
+
+        assertWrites(10);
+    }
+
+    @Test
+    void aVoterThatIsCutFromAWorkingLeaderCausesNoElection() {
+        start(3);
+        int term = term(a);
+
+        cluster.world.isolate(a.id, Set.of(c.id));
+        cluster.world.runFor(20 * SECOND);
+
+        assertWrites(20);
+        assertThat(term(b)).isEqualTo(term);
+    }
+}

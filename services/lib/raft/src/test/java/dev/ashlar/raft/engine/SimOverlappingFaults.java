@@ -1,0 +1,120 @@
+package dev.ashlar.raft.engine;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+
+/** Random faults of a simulated cluster. Unlike {@link SimFaults}, they overlap, and may strike every node. */
+final class SimOverlappingFaults {
+    private static final long MS = 1_000_000;
+    private static final long DAY = 86_400_000 * MS;
+    private static final List<Timing> TIMINGS =
+            List.of(new Timing(100, 600), new Timing(250, 1_500), new Timing(250, 3_000));
+
+    private final SimCluster cluster;
+    private final SimWorld world;
+    private final boolean mixesSettings;
+    /** Changes when the scheduled repairs are cancelled. */
+    private int generation;
+
+    SimOverlappingFaults(SimCluster cluster, boolean mixesSettings) {
+        this.cluster = cluster;
+        this.world = cluster.world;
+        this.mixesSettings = mixesSettings;
+        cluster.nodes().forEach(this::reconfigure);
+    }
+
+    /** Causes a fault, mostly of this node. Faults of processes and disks end by themselves. */
+    void strike(SimNode node) {
+        switch (world.random.nextInt(13)) {
+            case 0, 1 -> restart(node);
+            case 2 -> cluster.nodes().forEach(this::restart);
+            case 3 -> {
+                if (node.isUp()) {
+                    node.pause();
+                    later(node::resume);
+                }
+            }
+            case 4 -> {
+                node.diskHangs();
+                later(node::diskAnswers);
+            }
+            case 5 -> {
+                node.syncDelayNanos = world.random.nextLong(1_000 * MS);
+                later(() -> node.syncDelayNanos = 0);
+            }
+            case 6, 7 -> world.isolate(node.id, cluster.others(node));
+            case 8 -> world.isolate(node.id, Set.of(world.anyOf(cluster.nodes()).id));
+            case 9, 10 -> split();
+            case 11 -> disturbLinks(node);
+            default -> cluster.nodes().forEach(this::disturbLinks);
+        }
+    }
+
+    /** Repairs these nodes and the links between them. All other faults stay until the next call. */
+    void repairOnly(Collection<SimNode> nodes) {
+        generation++;
+        for (SimNode node : nodes) {
+            nodes.forEach(other -> world.rule(node.id, other.id, SimWorld.Rule.OPEN));
+            node.syncDelayNanos = 0;
+            node.diskAnswers();
+            node.resume();
+            start(node);
+        }
+    }
+
+    private void restart(SimNode node) {
+        node.kill();
+        reconfigure(node);
+        later(() -> start(node));
+    }
+
+    /** Gives the node's next process another machine's clock, and maybe other settings. */
+    private void reconfigure(SimNode node) {
+        node.uptimeNanos = world.random.nextLong(DAY);
+        if (mixesSettings) {
+            node.timing = world.anyOf(TIMINGS);
+        }
+    }
+
+    private static void start(SimNode node) {
+        if (!node.isUp()) {
+            node.start();
+        }
+    }
+
+    private void later(Runnable repair) {
+        int scheduledIn = generation;
+        world.at(world.random.nextLong((world.random.nextBoolean() ? 20 : 3_000) * MS), () -> {
+            if (generation == scheduledIn) {
+                repair.run();
+            }
+        });
+    }
+
+    private void split() {
+        world.heal();
+        List<SimNode> all = world.shuffled(cluster.nodes());
+        for (SimNode one : all.subList(0, all.size() / 2)) {
+            all.stream().skip(all.size() / 2).forEach(other -> world.isolate(one.id, Set.of(other.id)));
+        }
+    }
+
+    private void disturbLinks(SimNode node) {
+        for (SimNode other : cluster.nodes()) {
+            world.rule(node.id, other.id, anyRule());
+            world.rule(other.id, node.id, anyRule());
+        }
+    }
+
+    private SimWorld.Rule anyRule() {
+        return switch (world.random.nextInt(9)) {
+            case 0, 1 -> SimWorld.Rule.CUT;
+            case 2 -> new SimWorld.Rule(0, world.random.nextLong(3_000 * MS), true);
+            case 3 -> new SimWorld.Rule(0.4, world.random.nextLong(50 * MS), true);
+            case 4 -> new SimWorld.Rule(0, 0, true, 0.3, 0);
+            case 5 -> SimWorld.Rule.slow(2_000 + world.random.nextLong(20_000), 20 * MS);
+            default -> SimWorld.Rule.OPEN;
+        };
+    }
+}
