@@ -61,6 +61,34 @@ class ElectionsTest extends SimScenarioTest {
     }
 
     @Test
+    void followersThatOnceRequestedPreVotesStillReplaceTheLeader() {
+        start(3);
+        for (SimNode follower : List.of(b, c)) {
+            cluster.world.isolate(follower.id, cluster.others(follower));
+            cluster.world.runFor(3 * SECOND);
+            cluster.world.heal();
+            cluster.world.runFor(2 * SECOND);
+        }
+
+        a.kill();
+
+        assertWrites(5);
+    }
+
+    @Test
+    void aCandidateThatIsCutOffStartsNoFurtherTerm() {
+        start(3);
+        int term = term(a);
+        var unused = a.transfer(0, cluster.member(b.id));
+        until(() -> term(b) > term);
+
+        cluster.world.isolate(b.id, cluster.others(b));
+        cluster.world.runFor(20 * SECOND);
+
+        assertThat(term(b)).isEqualTo(term + 1);
+    }
+
+    @Test
     void aVoterThatIsCutFromAWorkingLeaderCausesNoElection() {
         start(3);
         int term = term(a);

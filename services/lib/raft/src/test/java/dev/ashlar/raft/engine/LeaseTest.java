@@ -136,6 +136,19 @@ class LeaseTest extends SimScenarioTest {
         assertWrites(4);
     }
 
+    @Test
+    void delayedResponsesDoNotExtendTheLease() {
+        start(3);
+        cluster.others(a).forEach(id -> cluster.world.rule(id, a.id, new SimWorld.Rule(0, SECOND / 2, false)));
+        cluster.world.runFor(3 * SECOND);
+        assertThat(a.group(0).leaseValid(Scope.NONE)).isTrue();
+
+        cluster.world.isolate(a.id, cluster.others(a));
+        cluster.world.runFor(12 * SECOND / 10);
+
+        assertThat(a.group(0).leaseValid(Scope.NONE)).isFalse();
+    }
+
     private void startWithTimeout(long electionMs) {
         cluster = new SimCluster(7, 3, 1, 1_000, directory);
         cluster.nodes().forEach(node -> node.timing = new Timing(250, electionMs));

@@ -1,5 +1,8 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.common.disk.FileTree;
+import org.junit.jupiter.api.Test;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 
@@ -9,14 +12,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Seeded histories with overlapping faults ({@link OverlappingFaultsHistory}). The suite {@code histories} runs more. */
 class OverlappingFaultsHistoriesTest {
-    static LongStream seeds() {
-        long first = Long.getLong("ashlar.sim.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("ashlar.sim.histories", 66));
-    }
+    private static final int HISTORIES = Integer.getInteger("ashlar.sim.histories", 66);
+    private static final long FIRST_SEED = Long.getLong("ashlar.sim.seed", 1);
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void nothingIsLostAndAMajorityWrites(long seed, @TempDir Path directory) {
-        new OverlappingFaultsHistory(seed, directory).play();
+    @Test
+    void nothingIsLostAndAMajorityWrites(@TempDir Path directory) throws IOException {
+        for (int played = 1; played <= HISTORIES; played++) {
+            Path place = directory.resolve("history-" + played);
+            new OverlappingFaultsHistory(FIRST_SEED + played - 1, place).play();
+            FileTree.delete(place);
+            if (played % 250 == 0) {
+                System.out.println(played + " of " + HISTORIES + " histories with overlapping faults");
+            }
+        }
     }
 }
