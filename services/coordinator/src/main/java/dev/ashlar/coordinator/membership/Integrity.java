@@ -18,9 +18,11 @@ import dev.ashlar.coordinator.state.ShardRecord;
  *       since a replica may be some verifications behind.
  *   <li>If more than half of the shard's voters have the same checksum at an index, a replica with another checksum is
  *       damaged. Without such a majority no replica is marked as damaged.
- *   <li>Damage that a store reports of the bytes on its own disk counts at once.
- *   <li>A replica stays damaged until it is removed from the map: a state that was wrong once does not become right by
- *       itself.
+ *   <li>Damage that a store reports of the bytes on its own disk counts at once. It is forgotten when the store, after a
+ *       restart or a snapshot, no longer reports it. A restart fixes no corrupt block, so corruption is forgotten only
+ *       after a verification.
+ *   <li>A replica that differs stays damaged until it is removed from the map: a state that was wrong once does not
+ *       become right by itself.
  * </ol>
  *
  * <p>Not thread-safe; {@link Observations} guards it.
@@ -28,13 +30,19 @@ import dev.ashlar.coordinator.state.ShardRecord;
 final class Integrity {
     private static final int INDEXES_KEPT = 8;
 
+    /** RocksDB's status for a wrong checksum, which stores of all releases quote. */
+    private static final String CORRUPTION = "Corruption";
+
     private final SortedMap<Long, Map<Long, String>> byIndex = new TreeMap<>();
     private final Map<Long, String> damaged = new HashMap<>();
+    private final Map<Long, String> reported = new HashMap<>();
 
     /** Records a store's verification of the replica that the map assigns to it. */
     void add(ShardRecord shard, ReplicaCheck check) {
         if (!check.damage().isEmpty()) {
-            damaged.putIfAbsent(check.replica(), check.damage());
+            reported.merge(check.replica(), check.damage(), (old, now) -> old.contains(CORRUPTION) ? old : now);
+        } else if (check.index() > 0 || !reported.getOrDefault(check.replica(), "").contains(CORRUPTION)) {
+            reported.remove(check.replica());
         }
         if (check.index() <= 0 || check.checksum().isEmpty()) {
             return;
@@ -58,7 +66,10 @@ final class Integrity {
     /** The damaged replicas of the shard with the reason, by replica number. */
     Map<Long, String> damaged(ShardRecord shard) {
         damaged.keySet().removeIf(replica -> shard.replica(replica).isEmpty());
-        return Map.copyOf(damaged);
+        reported.keySet().removeIf(replica -> shard.replica(replica).isEmpty());
+        Map<Long, String> all = new HashMap<>(reported);
+        all.putAll(damaged);
+        return Map.copyOf(all);
     }
 
     /**

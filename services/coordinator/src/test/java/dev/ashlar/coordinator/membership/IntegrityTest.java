@@ -95,6 +95,23 @@ class IntegrityTest {
         assertThat(observations.snapshot().damaged().get(0)).containsEntry(2L, "Corruption block checksum mismatch");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "IOError Too many open files,        0, false",
+        "Corruption block checksum mismatch, 0, true",
+        "Corruption block checksum mismatch, 7, false",
+    })
+    void damageThatIsNoLongerReported(String damage, long verifiedIndex, boolean stays) {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c"), "a b c");
+        Observations observations = new Observations(0);
+        observations.onHeartbeat(state, id("b"), beat(state, id("b"), 0, "", damage), NOW);
+
+        observations.onHeartbeat(state, id("b"), beat(state, id("b"), verifiedIndex, "x", ""), NOW + 1);
+        observations.refresh(state, NOW + 1);
+
+        assertThat(observations.snapshot().damaged().containsKey(0)).isEqualTo(stays);
+    }
+
     @Test
     void checksumsOfDifferentIndexesAreNotCompared() {
         ClusterState state = placed(withStores(1, 3, "a", "b", "c"), "a b c");

@@ -21,6 +21,12 @@ public interface RaftHost extends AutoCloseable {
             int groupId, Member local, List<Member> voters, List<Member> learners, StateMachine stateMachine)
             throws IOException;
 
+    /**
+     * Starts a stored replica whose state is too damaged to be opened. It only votes and stores entries, until it is
+     * destroyed.
+     */
+    void startWitness(int groupId, String damage) throws IOException;
+
     /** The replica id that the log holds for a group, 0 for none. */
     long storedReplica(int groupId);
 
@@ -55,7 +61,8 @@ public interface RaftHost extends AutoCloseable {
     void onSync(LongConsumer listener);
 
     /**
-     * Why the engine has stopped (a write or sync of the log failed), or an empty string. The process should then exit.
+     * Why the engine has stopped (an I/O error of the log or of a state), or an empty string. The process should then
+     * exit.
      */
     String fault();
 

@@ -91,14 +91,14 @@ public interface ReplicatedGroup {
     boolean lacksDiskSpace();
 
     /**
-     * Why this replica was stopped, or an empty string. Set when the state could not be read or written. The replica
-     * has applied nothing since and must be rebuilt from the others; the other groups of the process continue.
+     * Why this replica applies no entries, or an empty string. It serves no requests and must be rebuilt from the others.
+     * Unless its role is {@code STOPPED}, it still votes and stores entries. The other groups of the process continue.
      */
     String fault();
 
     /**
      * Why this replica cannot send entries to followers that lack them, or an empty string. Set when durable entries
-     * cannot be read back. The replica continues, but should not lead if another one can.
+     * cannot be read back. The replica continues, but transfers its leadership if another one can lead.
      */
     String logDamage();
 }

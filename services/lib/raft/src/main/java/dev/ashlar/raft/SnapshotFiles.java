@@ -18,6 +18,12 @@ public interface SnapshotFiles extends AutoCloseable {
     /** Whether a file never changes after its creation and its name is never reused. */
     boolean isImmutable(String name);
 
+    /**
+     * Verifies a file by the checksums that the state wrote into it, if it has any. A failure that shows damage also sets
+     * {@link StateMachine#fileDamage}. Blocks.
+     */
+    default void verify(String name) throws IOException {}
+
     /** The directory of the files. */
     Path directory();
 

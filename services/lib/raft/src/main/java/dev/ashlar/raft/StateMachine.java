@@ -21,7 +21,7 @@ public interface StateMachine extends AutoCloseable {
      * Applies one entry. Entries arrive in index order, and always above {@link #appliedIndex()}. The implementation
      * may hold back the effects until {@link #endOfTurn()}, and must then hold back the outcomes for
      * {@code entry.origins()} as well. A failing command is a result, not an exception: this method throws only for a
-     * storage fault, which stops the replica. The engine then reports the outcomes of this entry, and the state must not.
+     * storage fault, after which the replica applies nothing more. The engine then reports the outcomes of this entry, and the state must not.
      */
     void apply(LogEntry entry) throws IOException;
 
@@ -69,6 +69,14 @@ public interface StateMachine extends AutoCloseable {
      * Blocks, so never call it on the engine thread.
      */
     SnapshotFiles snapshot() throws IOException;
+
+    /** Like {@link SnapshotFiles#verify}, for a received file of another replica. Also works on a closed state. */
+    default void verifyReceived(Path file) throws IOException {}
+
+    /** Damage found in the files since the state was opened or installed, or an empty string. */
+    default String fileDamage() {
+        return "";
+    }
 
     /** Whether the disk has enough space for {@link #install}. */
     boolean hasSpaceToInstall();

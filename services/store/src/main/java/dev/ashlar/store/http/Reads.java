@@ -133,7 +133,7 @@ public class Reads {
     /** Whether the local replica has served a read; empty when it cannot even try. */
     private Optional<Future<Boolean>> serveHere(Read read) {
         Replica replica = replicas.of(read.exchange().shard());
-        if (replica == null || (read.options().stale() && !replica.votes())) {
+        if (replica == null || (read.options().stale() && (!replica.votes() || replica.stopped()))) {
             return Optional.empty();
         }
         if (read.options().stale()) {

@@ -18,7 +18,6 @@ import io.quarkus.runtime.StartupEvent;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.cluster.ReplicaCheck;
-import dev.ashlar.raft.Member;
 import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.store.config.StoreConfig;
@@ -34,9 +33,7 @@ import dev.ashlar.store.kv.row.KeyCounts;
  *       command keeps a view of its state at that entry.
  *   <li>One view at a time is read, at a limited rate, and the heartbeat reports its checksum. A replica that cannot
  *       keep up skips verifications.
- *   <li>A replica with damaged bytes on its disk hands its leadership over, and tries once a second until it no longer
- *       leads. It goes on voting until it has been replaced. Without another voter it keeps leading: most of its keys
- *       can still be read.
+ *   <li>Damage is logged once for each replica. The engine transfers the leadership of a damaged replica.
  * </ol>
  */
 @Singleton
@@ -83,7 +80,7 @@ public class IntegrityLoop {
         for (Replica replica : replicas.all()) {
             try {
                 proposeVerification(replica);
-                handOverLeadership(replica);
+                logDamage(replica);
             } catch (RuntimeException bug) {
                 LOG.errorf(bug, "shard %d: the integrity check failed", replica.shard());
             }
@@ -98,7 +95,7 @@ public class IntegrityLoop {
         }
     }
 
-    private void handOverLeadership(Replica replica) {
+    private void logDamage(Replica replica) {
         String damage = replica.damage();
         if (damage.isEmpty()) {
             return;
@@ -109,11 +106,6 @@ public class IntegrityLoop {
                     "shard %d: the replica on this store is damaged and must be rebuilt: %s",
                     (Integer) replica.shard(), damage);
         }
-        Optional<Member> successor = replica.leads() ? replica.bestSuccessor() : Optional.empty();
-        successor.ifPresent(member -> {
-            LOG.warnf("shard %d: leadership goes to %s", replica.shard(), member);
-            var unused = replica.group().transferLeadership(member);
-        });
     }
 
     private void verifyViews() {

@@ -31,9 +31,9 @@ public record Replica(int shard, Member local, ReplicatedGroup group, KvReader k
         return group.status().role() == GroupStatus.Role.LEADER;
     }
 
-    /** Whether the replica was removed from its group or stopped by a fault. It then no longer hears from a leader. */
+    /** Whether the replica serves nothing: it was removed from its group, or cannot apply its entries. */
     public boolean stopped() {
-        return group.status().role() == GroupStatus.Role.STOPPED;
+        return group.status().role() == GroupStatus.Role.STOPPED || !group.fault().isEmpty();
     }
 
     /** Whether the replica is a voter by the newest membership that it knows. */
@@ -46,7 +46,7 @@ public record Replica(int shard, Member local, ReplicatedGroup group, KvReader k
      * would mostly wait in vain.
      */
     public boolean mayAnswerReads() {
-        return votes() && kv.damage().isEmpty();
+        return votes() && !stopped() && kv.damage().isEmpty();
     }
 
     /** Number of committed entries that are not applied here yet. */
@@ -56,13 +56,8 @@ public record Replica(int shard, Member local, ReplicatedGroup group, KvReader k
 
     /**
      * Best voter to take over the leadership: the one other than this that has most of the log. Empty when this replica
-     * does not lead.
+     * does not lead. Takes a voter that refused before only when there is no other.
      */
-    public Optional<Member> bestSuccessor() {
-        return bestSuccessor(Set.of());
-    }
-
-    /** As {@link #bestSuccessor()}, but takes a voter that refused before only when there is no other. */
     public Optional<Member> bestSuccessor(Set<Member> refused) {
         GroupStatus status = group.status();
         Map<Member, Long> matched = status.matchIndexes();

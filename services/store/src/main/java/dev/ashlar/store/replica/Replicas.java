@@ -32,10 +32,11 @@ import dev.ashlar.raft.RaftHost;
 import dev.ashlar.raft.ReplicatedGroup;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.state.StateDiskFullException;
+import dev.ashlar.raft.state.StateIoException;
 
 /**
  * Replicas of this process. {@link #of} may be called from any thread. Every method that starts, stops or deletes a
- * replica blocks, is serialized here, and belongs on the membership threads. Replicas that wait for disk space have a
+ * replica blocks, is serialized here, and belongs on the membership threads. Replicas whose opening is retried have a
  * thread of their own.
  *
  * <ol>
@@ -44,7 +45,8 @@ import dev.ashlar.raft.state.StateDiskFullException;
  *       create or to destroy that very replica: no start deletes data.
  *   <li>Creating a replica that runs, and destroying one that does not exist, succeeds at once.
  *   <li>A replica that cannot be opened does not stop the others. It is reported as a problem, and as damage when its
- *       files are not what was written. When only disk space is missing, opening it is retried until there is enough.
+ *       files are not what was written. A damaged replica still votes and stores entries, as a witness. After a
+ *       transient error, such as a full disk, opening is retried.
  * </ol>
  */
 @Singleton
@@ -54,12 +56,12 @@ public class Replicas {
 
     private static final Logger LOG = Logger.getLogger(Replicas.class);
     private static final long STOP_TIMEOUT_MS = 30_000;
-    private static final long DISK_SPACE_RETRY_MS = 1_000;
+    private static final long OPEN_RETRY_MS = 1_000;
 
     private final Map<Integer, Unopened> unopened = new ConcurrentHashMap<>();
     private final Map<Integer, ReplicaCheck> verified = new ConcurrentHashMap<>();
     private final Set<ReplicaDirectory> leftovers = ConcurrentHashMap.newKeySet();
-    private volatile Optional<Thread> spaceWaiter = Optional.empty();
+    private volatile Optional<Thread> reopener = Optional.empty();
     private volatile Replica[] byShard = {};
     private volatile RaftHost host;
     private volatile String nodeId = "";
@@ -183,7 +185,7 @@ public class Replicas {
         RaftHost running = host;
         if (running != null) {
             unopened.forEach((shard, closed) -> checks.add(
-                    unverified(shard, running.storedReplica(shard), closed.why() == Why.DAMAGED ? closed.text() : "")));
+                    unverified(shard, running.storedReplica(shard), closed.why().isDamage() ? closed.text() : "")));
         }
         leftovers.stream()
                 .limit(Math.max(0, Limits.SHARDS_MAX - checks.size()))
@@ -244,7 +246,7 @@ public class Replicas {
             Set<Integer> outdated = outdated(opened, logPosition, soleVoters);
             for (int shard : opened.storedGroups()) {
                 if (outdated.contains(shard)) {
-                    unopened.put(shard, new Unopened(Why.DAMAGED, OutdatedReplicas.REASON));
+                    unopened.put(shard, new Unopened(Why.OUTDATED, OutdatedReplicas.REASON));
                 } else {
                     startStored(opened, shard, states::take);
                 }
@@ -259,9 +261,9 @@ public class Replicas {
                         each.path(), each.shard());
             }
         }
-        if (!waitingForDiskSpace().isEmpty()) {
-            spaceWaiter = Optional.of(
-                    Thread.ofPlatform().daemon().name("open-when-room").start(this::retryWaiting));
+        if (!unopened(Why::isTransient).isEmpty()) {
+            reopener = Optional.of(
+                    Thread.ofPlatform().daemon().name("reopen").start(this::retryWaiting));
         }
     }
 
@@ -286,7 +288,7 @@ public class Replicas {
         return running != null
                 && outdated(running, logPosition, soleVoters).stream()
                         .map(unopened::get)
-                        .anyMatch(closed -> closed == null || closed.why() != Why.DAMAGED);
+                        .anyMatch(closed -> closed == null || closed.why() != Why.OUTDATED);
     }
 
     /** Position up to which the log is durable; 0 while the log is not open. */
@@ -297,18 +299,18 @@ public class Replicas {
 
     private void retryWaiting() {
         try {
-            while (!waitingForDiskSpace().isEmpty()) {
-                Thread.sleep(DISK_SPACE_RETRY_MS);
-                waitingForDiskSpace().keySet().forEach(this::retryStart);
+            while (!unopened(Why::isTransient).isEmpty()) {
+                Thread.sleep(OPEN_RETRY_MS);
+                unopened(Why::isTransient).keySet().forEach(this::retryStart);
             }
         } catch (InterruptedException stopping) {
-            LOG.debug("the store stops before the disk had space");
+            LOG.debug("the store stops before all replicas could be opened");
         }
     }
 
     private synchronized void retryStart(int shard) {
         RaftHost running = host;
-        if (running == null || !waitingForDiskSpace().containsKey(shard)) {
+        if (running == null || !unopened(Why::isTransient).containsKey(shard)) {
             return;
         }
         if (running.storedReplica(shard) == 0) {
@@ -326,8 +328,18 @@ public class Replicas {
     /** Reason why a replica that is stored here does not run. */
     private enum Why {
         NO_DISK_SPACE,
+        IO_ERROR,
         DAMAGED,
-        OTHER
+        OUTDATED,
+        OTHER;
+
+        boolean isTransient() {
+            return this == NO_DISK_SPACE || this == IO_ERROR;
+        }
+
+        boolean isDamage() {
+            return this == DAMAGED || this == OUTDATED;
+        }
     }
 
     private record Unopened(Why why, String text) {}
@@ -341,16 +353,30 @@ public class Replicas {
         try {
             startReplica(opened, shard, replica, List.of(), List.of(), states.open(path(shard, replica)));
             if (unopened.remove(shard) != null) {
-                LOG.infof("shard %d: the disk has space again, the replica is running", shard);
+                LOG.infof("shard %d: the replica is running again", shard);
             }
         } catch (StateDiskFullException full) {
             if (unopened.put(shard, new Unopened(Why.NO_DISK_SPACE, full.getMessage())) == null) {
                 LOG.errorf("shard %d: the replica starts when there is disk space: %s", shard, full.getMessage());
             }
+        } catch (StateDamagedException damaged) {
+            unopened.put(shard, new Unopened(Why.DAMAGED, damaged.getMessage()));
+            startWitness(opened, shard, damaged.getMessage());
         } catch (IOException unusable) {
-            Why why = unusable instanceof StateDamagedException ? Why.DAMAGED : Why.OTHER;
-            unopened.put(shard, new Unopened(why, String.valueOf(unusable.getMessage())));
-            LOG.errorf("shard %d: the replica cannot be started: %s", shard, unusable.getMessage());
+            Why why = StateIoException.isTransient(unusable) ? Why.IO_ERROR : Why.OTHER;
+            Unopened before = unopened.put(shard, new Unopened(why, String.valueOf(unusable.getMessage())));
+            if (before == null || before.why() != why) {
+                LOG.errorf("shard %d: the replica cannot be started: %s", shard, unusable.getMessage());
+            }
+        }
+    }
+
+    private static void startWitness(RaftHost opened, int shard, String damage) {
+        LOG.errorf("shard %d: the replica cannot be started: %s", shard, damage);
+        try {
+            opened.startWitness(shard, damage);
+        } catch (IOException unusable) {
+            LOG.errorf("shard %d: the damaged replica cannot vote either: %s", shard, unusable.getMessage());
         }
     }
 
@@ -413,7 +439,7 @@ public class Replicas {
 
     /** Stops all replicas, flushes their states and closes them. */
     public void close() throws IOException {
-        spaceWaiter.ifPresent(Thread::interrupt);
+        reopener.ifPresent(Thread::interrupt);
         closeAll();
     }
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -15,7 +17,9 @@ import dev.ashlar.raft.HostOptions;
 import dev.ashlar.raft.RaftHost;
 import dev.ashlar.raft.ReplicatedGroup;
 import dev.ashlar.raft.StateMachine;
+import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.state.StateDiskFullException;
+import dev.ashlar.raft.state.StateIoException;
 import dev.ashlar.store.kv.KvReader;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +32,8 @@ class ReplicasOnAFullDiskTest {
     private final Replicas replicas = new Replicas();
     private volatile boolean full = true;
     private volatile int refused;
+    private volatile IOException failure = new StateDiskFullException("no room", null);
+    private final List<Object> witnesses = new ArrayList<>();
 
     @TempDir
     Path data;
@@ -65,6 +71,30 @@ class ReplicasOnAFullDiskTest {
         assertThat(replicas.all()).extracting(Replica::shard).containsExactly(1);
     }
 
+    @Test
+    void replicasAlsoStartAfterAnotherTransientError() throws Exception {
+        failure = new StateIoException("Too many open files", null);
+        start();
+        assertThat(replicas.problems()).containsOnlyKeys(0, 1);
+        assertThat(replicas.damaged()).isEmpty();
+
+        full = false;
+
+        await().atMost(PATIENCE).until(() -> replicas.problems().isEmpty());
+        assertThat(replicas.all()).hasSize(2);
+    }
+
+    @Test
+    void damagedReplicasStartAsWitnessesInstead() throws Exception {
+        failure = new StateDamagedException("Corruption");
+
+        start();
+
+        assertThat(witnesses).containsExactlyInAnyOrder(0, 1);
+        assertThat(replicas.damaged()).containsOnlyKeys(0, 1);
+        assertThat(replicas.all()).isEmpty();
+    }
+
     private void start() throws IOException {
         replicas.start(
                 new Storage(),
@@ -89,6 +119,7 @@ class ReplicasOnAFullDiskTest {
                         case "storedReplica" -> 1L;
                         case "destroy" -> CompletableFuture.completedFuture(null);
                         case "start" -> untouched(ReplicatedGroup.class);
+                        case "startWitness" -> witnesses.add(arguments[0]);
                         case "diskFull" -> false;
                         case "close" -> null;
                         default -> throw new AssertionError(method);
@@ -99,7 +130,7 @@ class ReplicasOnAFullDiskTest {
         public synchronized State openState(Path directory) throws IOException {
             if (full) {
                 refused++;
-                throw new StateDiskFullException("no room for " + directory, null);
+                throw failure;
             }
             return new State(untouched(StateMachine.class), untouched(KvReader.class));
         }

@@ -152,8 +152,10 @@ final class Applier {
 
     /** Runs a task at the end of the turn in which all entries committed so far are visible; never after a stop. */
     void whenVisible(Runnable task) {
-        waiters.add(new Waiter(committedIndex, task));
-        owner.touch();
+        if (!stopped) {
+            waiters.add(new Waiter(committedIndex, task));
+            owner.touch();
+        }
     }
 
     /**

@@ -293,6 +293,11 @@ final class Engine {
         completions.forEach(this::runSafely);
     }
 
+    /** Stops the engine if the log has failed outside of a sync. Only a restart opens the log again. */
+    void checkLog() {
+        log.failure().ifPresent(cause -> fail("cannot write the log: " + cause.getMessage(), cause));
+    }
+
     /** Stops the engine: from now on no message is sent and no request is answered. */
     void fail(String reason, Throwable cause) {
         if (fault.isEmpty()) {

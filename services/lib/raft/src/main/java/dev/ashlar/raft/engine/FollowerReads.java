@@ -63,7 +63,7 @@ final class FollowerReads {
     }
 
     void add(Runnable ready, Consumer<Command.Failure> failed) {
-        if (group.isStopped() || engine.now() - pausedUntilNanos < 0) {
+        if (!group.applies() || engine.now() - pausedUntilNanos < 0) {
             failed.accept(Command.Failure.NOT_LEADER);
         } else {
             waiting.add(new Read(ready, failed));

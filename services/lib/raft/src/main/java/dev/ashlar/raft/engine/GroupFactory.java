@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
@@ -137,6 +138,17 @@ final class GroupFactory {
                         entries)));
     }
 
+    /** Starts a replica whose state cannot be opened as a {@link Witness}, with all entries that its log has. */
+    RaftReplica restoreWitness(int id, StoredGroup found, String damage) throws IOException {
+        long head = LongStream.concat(LongStream.of(0), found.marks().stream().mapToLong(SnapshotMark::index))
+                .filter(index -> index >= found.firstIndex() - 1)
+                .min()
+                .orElseThrow(() -> new IOException("group " + id + ": the log has no snapshot mark to begin at"));
+        RaftReplica group = restore(id, found, new NoState(head));
+        group.stateFailed(new StateDamagedException(damage));
+        return group;
+    }
+
     private RaftStoreAdapter adapter(int id, Member local, long released) {
         RaftStoreAdapter log = new RaftStoreAdapter(id, local, engine, cache);
         if (reserve.isOn()) {
@@ -247,6 +259,7 @@ final class GroupFactory {
      * @param idle the replicas in the log that do not run; updated when their entries are moved
      */
     void housekeep(Map<Integer, StoredGroup> idle) {
+        engine.checkLog();
         for (RaftReplica group : engine.groups()) {
             group.housekeep();
         }

@@ -51,8 +51,8 @@ import dev.ashlar.raft.wire.Envelope;
  *   <li>MicroRaft sends the new commit index to every follower as soon as an entry commits. Under load the next entry
  *       carries the index a moment later, so the message waits for a few milliseconds and is dropped if another request
  *       went to the follower meanwhile.
- *   <li>When an entry that a follower needs is damaged in the log, the replica reports the damage and continues. The
- *       store then transfers the leadership if another replica can lead, which sends the entry to the follower.
+ *   <li>When an entry that a follower needs is damaged in the log, the replica reports the damage and continues. It
+ *       then transfers the leadership if another replica can lead, which sends the entry to the follower.
  *   <li>MicroRaft's flush tasks do nothing: the engine syncs for all groups and counts the leader's own copy itself.
  *   <li>A restarted voter neither sends nor receives vote requests until every lease that it may have granted before
  *       has expired (S2). Leadership transfers are exempt, because a leader in a transfer has no lease. A voter whose
@@ -250,6 +250,9 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         if (isElectionBlocked(message)
                 || breaksOwnPromise(message)
                 || (asksForVotes(message) && (!isVoter() || owner.applier().hangs()))) {
+            return;
+        }
+        if (asksForVotes(message) && !owner.witness().map(Witness::mayCampaign).orElse(true)) {
             return;
         }
         if (message instanceof VoteResponse vote && vote.isGranted()) {

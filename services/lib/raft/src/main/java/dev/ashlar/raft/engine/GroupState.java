@@ -20,7 +20,7 @@ import dev.ashlar.raft.wire.Operation;
  *
  * <p>MicroRaft treats an exception of the state machine as a result and applies the next entry, so this replica would
  * miss an entry that the others have (S3). After the first failure the adapter therefore applies nothing more, and the
- * replica is stopped.
+ * replica becomes a {@link Witness} or stops.
  */
 final class GroupState implements io.microraft.statemachine.StateMachine, InternalCommitAware {
 
@@ -30,6 +30,9 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     interface Listener {
         /** Called after the {@link Applier} has taken an entry. */
         void committed(long index, Operation operation);
+
+        /** Called for a committed entry that the state has failed to apply, and for each later one. */
+        void skipped(long index);
 
         /** Called after a membership change was committed. */
         void membersCommitted(long index);
@@ -49,6 +52,7 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     private final Listener listener;
     private Staged staged = NOTHING;
     private boolean failed;
+    private boolean installFailed;
 
     GroupState(StateMachine state, Applier applier, Listener listener) {
         this.applier = applier;
@@ -64,6 +68,11 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     /** Forgets the registered files, which are about to be deleted. */
     void unstage() {
         staged = NOTHING;
+    }
+
+    /** Whether MicroRaft has dropped its log for a snapshot that the state could not install. */
+    boolean hasInstallFailed() {
+        return installFailed;
     }
 
     /** Applies no further entries. */
@@ -110,9 +119,14 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     public Object runOperation(long commitIndex, Object operation) {
         Operation op = (Operation) operation;
         // After a failure the applier has stopped, and only reports the outcomes as unknown.
-        commit(commitIndex, op instanceof Operation.Batch batch ? Optional.of(batch) : Optional.empty());
-        if (!failed) {
-            listener.committed(commitIndex, op);
+        try {
+            commit(commitIndex, op instanceof Operation.Batch batch ? Optional.of(batch) : Optional.empty());
+        } finally {
+            if (failed) {
+                listener.skipped(commitIndex);
+            } else {
+                listener.committed(commitIndex, op);
+            }
         }
         return commitIndex;
     }
@@ -160,6 +174,7 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
             }
             state.install(staged.directory);
         } catch (IOException | RuntimeException e) {
+            installFailed = true;
             throw failed(e);
         }
         staged = NOTHING;
@@ -172,7 +187,7 @@ final class GroupState implements io.microraft.statemachine.StateMachine, Intern
     }
 
     /**
-     * Stops the replica: MicroRaft catches every exception of its state machine, so throwing alone would stop nothing.
+     * Informs the replica: MicroRaft catches every exception of its state machine, so throwing alone would stop nothing.
      */
     private StateFault failed(Exception cause) {
         stop();

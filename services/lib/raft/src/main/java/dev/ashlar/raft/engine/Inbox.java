@@ -1,7 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import io.microraft.model.message.PreVoteResponse;
-import io.microraft.model.message.PreVoteRequest;
 import java.util.List;
 
 import io.microraft.RaftEndpoint;
@@ -11,6 +9,8 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteResponse;
@@ -28,7 +28,7 @@ import dev.ashlar.raft.wire.ReadIndex;
  *       replica when it leads (S2).
  *   <li>Passes an offered snapshot to {@link SnapshotFetcher} first, which holds it back until the files have arrived.
  *   <li>Removes the entries for which the disk has no space from a request, and passes on the rest (S9). A full
- *       backlog of the {@link Applier} has the same effect.
+ *       backlog of the {@link Applier} has the same effect, and so has the limit of a {@link Witness}.
  *   <li>{@link FollowerReads} handles questions for the read index and their answers.
  *   <li>MicroRaft handles every other message; its response echoes the send time of the message.
  * </ol>
@@ -98,12 +98,18 @@ final class Inbox {
                 }
                 return;
             }
-            case PreVoteRequest request -> stalledLeader.preVoteRequested(raft, request, engine.now());
+            case PreVoteRequest request -> {
+                stalledLeader.preVoteRequested(raft, request, engine.now());
+                group.witness().ifPresent(witness -> witness.preVoteRequested(request, raft.log().lastLogOrSnapshotEntry()));
+            }
             case PreVoteResponse vote -> group.elections().preVoteResponded(vote.getTerm());
             case VoteResponse vote -> {
                 if (!vote.isGranted()) {
                     group.elections().voteRefused();
                 }
+            }
+            case TriggerLeaderElectionRequest _ when group.witness().isPresent() -> {
+                return;
             }
             case ReadIndex.Question question -> {
                 group.followerReads().asked(question);
@@ -176,7 +182,8 @@ final class Inbox {
      */
     private AppendEntriesRequest acceptedPart(AppendEntriesRequest request) {
         List<LogEntry> entries = request.getLogEntries();
-        return (group.log().refuses(entries) || group.applier().isFull()) && isNew(entries) && follows(request)
+        boolean isFull = group.witness().map(Witness::isFull).orElseGet(group.applier()::isFull);
+        return (group.log().refuses(entries) || isFull) && isNew(entries) && follows(request)
                 ? PartOfRequest.storedEntriesOnly(group.node(), request)
                 : request;
     }

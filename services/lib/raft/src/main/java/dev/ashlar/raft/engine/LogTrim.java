@@ -124,6 +124,11 @@ final class LogTrim {
             }
 
             @Override
+            public void verify(String name) throws IOException {
+                files.verify(name);
+            }
+
+            @Override
             public Path directory() {
                 return files.directory();
             }

@@ -161,14 +161,25 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
                 throw new IOException(
                         "group " + groupId + ": this process has replica " + found.local() + ", not " + local);
             }
-            stored.remove(groupId);
-            return found == null
+            RaftReplica started = found == null
                     ? factory.create(groupId, local, voters, learners, stateMachine)
                     : factory.restore(groupId, found, stateMachine);
+            // Not earlier: after a failure, the next attempt would create a replica that has forgotten its votes.
+            stored.remove(groupId);
+            return started;
         });
         replicas.put(groupId, local.replicaId());
         running.put(groupId, group);
         return group;
+    }
+
+    @Override
+    public void startWitness(int groupId, String damage) throws IOException {
+        running.put(groupId, onEngine(() -> {
+            RaftReplica started = factory.restoreWitness(groupId, stored.get(groupId), damage);
+            stored.remove(groupId);
+            return started;
+        }));
     }
 
     @Override

@@ -23,7 +23,10 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.ReplicatedGroup;
 import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.StateMachine;
+import dev.ashlar.raft.log.LogCorruptException;
 import dev.ashlar.raft.log.LogPosition;
+import dev.ashlar.raft.state.StateDamagedException;
+import dev.ashlar.raft.state.StateIoException;
 import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.raft.wire.Envelope;
 import dev.ashlar.raft.wire.Operation;
@@ -49,6 +52,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     private final Leadership leadership;
     private final OwnCopy ownCopy;
     private final DiskHandOver diskHandOver;
+    private final DamageHandOver damageHandOver;
     private final Proposals proposals;
     private final StatusBoard status;
     private final Applier applier;
@@ -61,6 +65,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     private RaftNodeImpl node;
     private Elections elections;
     private volatile String stateFault = "";
+    private Optional<Witness> witness = Optional.empty();
 
     RaftReplica(
             int id,
@@ -84,6 +89,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.leadership = new Leadership(timing, promise, engine.followerTimeout(), this::transferEnded);
         this.ownCopy = new OwnCopy(leadership);
         this.diskHandOver = new DiskHandOver(leadership);
+        this.damageHandOver = new DamageHandOver(this, timing);
         this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
         this.status = new StatusBoard(id, local, state.appliedIndex(), this::leadershipLost);
         this.applier = new Applier(state, engine, applyThread, this);
@@ -116,6 +122,16 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     boolean leads() {
         return node.state().role() == RaftRole.LEADER;
+    }
+
+    /** Present while this replica votes and stores entries without a usable state. */
+    Optional<Witness> witness() {
+        return witness;
+    }
+
+    /** Whether this replica runs and applies its entries. Only then may it serve requests. */
+    boolean applies() {
+        return !isStopped() && witness.isEmpty();
     }
 
     Elections elections() {
@@ -158,7 +174,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     @Override
     public void submit(Command command) {
-        if (status.current().role() == GroupStatus.Role.STOPPED) {
+        if (status.current().role() == GroupStatus.Role.STOPPED || !stateFault.isEmpty()) {
             command.failed(Command.Failure.NOT_LEADER);
         } else if (engine.blocked()) {
             command.failed(Command.Failure.DISK_FULL);
@@ -189,6 +205,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     @Override
     public long stalenessMs(int scope) {
+        if (!stateFault.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
         long now = engine.clockNanos();
         long lagMs = applier.visibility().lagMs(scope, now);
         return answersReads(now) ? lagMs : Math.min(freshness.ageMs(now), Math.max(lagMs, leadership.ageMs(now)));
@@ -236,7 +255,15 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     @Override
     public SnapshotFiles checkpoint() throws IOException {
+        checkMayBeCopied();
         return state.snapshot();
+    }
+
+    private void checkMayBeCopied() throws IOException {
+        String damage = stateFault.isEmpty() ? state.fileDamage() : stateFault;
+        if (!damage.isEmpty()) {
+            throw new StateDamagedException("replica " + local + " is damaged and sends no snapshot: " + damage);
+        }
     }
 
     @Override
@@ -282,6 +309,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
      */
     void checkLeadership() {
         leadership.checkQuorum();
+        if (witness.isPresent() || !state.fileDamage().isEmpty() || !log.damage().isEmpty()) {
+            damageHandOver.check(engine.now());
+        }
         if (port.diskHangs()) {
             diskHandOver.check(engine.syncNumber(), engine.now());
         } else if (applier.hangs()) {
@@ -292,7 +322,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     /** Proposes the queued commands, or fails them if this replica is not the leader. */
     void proposePending() {
-        if (isStopped() || !leads()) {
+        if (!applies() || !leads()) {
             proposals.refuse();
         } else if (!leadership.isTransferring()) {
             proposals.propose(leadership.isCaughtUp());
@@ -382,28 +412,86 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         trim.applied(index);
     }
 
-    /** Stops this replica because its state cannot be read or written. The others of the process continue. */
+    @Override
+    public void skipped(long index) {
+        if (witness.isPresent()) {
+            engine.touch(this);
+            log.committed().advance(index);
+            witness.get().skipped(entry(index));
+            entry(index).dropOperation();
+            trim.applied(index);
+        }
+    }
+
+    /**
+     * Called when the state cannot be read or written. A transient error stops the engine, so that the process restarts
+     * from what is durable. Any other failure would recur, and affects this replica alone.
+     */
     @Override
     public void stateFailed(Exception cause) {
-        if (!stateFault.isEmpty()) {
+        groupState.stop();
+        if (!stateFault.isEmpty() || !engine.fault().isEmpty()) {
             return;
         }
-        stateFault = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-        LOG.error("group {}: replica {} stops: {}", id, local, stateFault, cause);
-        groupState.stop();
+        String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+        if (StateIoException.isTransient(cause)) {
+            engine.fail("group " + id + ": " + reason + ". Nothing is lost: the next start replays the log", cause);
+            return;
+        }
+        LOG.error("group {}: replica {} applies no further entries: {}", id, local, reason, cause);
+        boolean isLogIntact = !groupState.hasInstallFailed() && !(cause.getCause() instanceof LogCorruptException);
+        if (isLogIntact) {
+            becomeWitness(reason);
+        } else {
+            stop(reason);
+        }
+    }
+
+    private void becomeWitness(String reason) {
         leadership.endLease();
+        witness = Optional.of(new Witness(id, engine, timing));
+        stateFault = reason;
         engine.touch(this);
         // Posted, because MicroRaft is still running the task that failed.
         engine.post(() -> {
-            var unused = node.terminate();
-            halted();
+            engine.touch(this);
+            followerReads.failAll();
+            stopUselessWitness();
+            if (!isStopped()) {
+                damageHandOver.check(engine.now());
+            }
         });
+    }
+
+    /** Stops a witness that has no other voter to support, or cannot pass on its entries. */
+    private void stopUselessWitness() {
+        if (witness.isPresent()
+                && (node.state().remoteVotingMembers().isEmpty() || !log.damage().isEmpty())) {
+            stop(stateFault);
+        }
     }
 
     /** Called when MicroRaft has ended this replica after a failure, which MicroRaft has logged. */
     void microRaftEnded() {
-        stateFailed(
-                new IllegalStateException("MicroRaft has ended this replica; see its error, logged before this one"));
+        engine.checkLog();
+        if (engine.fault().isEmpty() && (stateFault.isEmpty() || witness.isPresent())) {
+            stop("MicroRaft has ended this replica; see its error, logged before this one");
+        }
+    }
+
+    /** Stops this replica. The others of the process continue. */
+    private void stop(String reason) {
+        LOG.error("group {}: replica {} stops: {}", id, local, reason);
+        leadership.endLease();
+        witness = Optional.empty();
+        stateFault = reason;
+        groupState.stop();
+        engine.touch(this);
+        // Posted, because MicroRaft may still be running the task that failed.
+        engine.post(() -> {
+            var unused = node.terminate();
+            halted();
+        });
     }
 
     // ---- engine thread: end of turn, syncs, housekeeping
@@ -414,7 +502,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         long visibleIndex = applier.visibility().index();
         freshness.visible(visibleIndex);
         if (!isStopped()) {
-            leadership.extendLease(engine.now());
+            if (witness.isEmpty()) {
+                leadership.extendLease(engine.now());
+            }
             leadership.beginTransfer(engine.now());
             if (leadership.isTransferPending()) {
                 engine.post(leadership::tryTransfer);
@@ -445,6 +535,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     void housekeep() {
         log.release(state.durableIndex());
         snapshots.housekeep(this);
+        stopUselessWitness();
         publish(false);
     }
 
@@ -454,14 +545,15 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
      * @param keptBytesMax maximum size of the entries kept for slow followers
      */
     void shrinkLog(long keptBytesMax) {
-        state.requestFlush();
-        if (!isStopped()) {
+        if (applies()) {
+            state.requestFlush();
             trim.shrink(keptBytesMax);
         }
     }
 
     /** Creates a snapshot for a peer. Any thread. */
     SnapshotFiles openSnapshot() throws IOException {
+        checkMayBeCopied();
         return trim.snapshotForPeer(state);
     }
 
@@ -496,13 +588,16 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         RaftNodeStatus now = node.getStatus();
         return now == RaftNodeStatus.TERMINATED
                 || now == RaftNodeStatus.INITIAL
-                || !stateFault.isEmpty()
+                || (!stateFault.isEmpty() && witness.isEmpty())
                 || !engine.fault().isEmpty();
     }
 
     private void publish(boolean now) {
         RaftState raft = node.state();
         GroupStatus.Role role = isStopped() ? GroupStatus.Role.STOPPED : StatusParts.role(raft);
+        if (role == GroupStatus.Role.LEADER && witness.isPresent()) {
+            role = GroupStatus.Role.FOLLOWER; // It only passes on its log, and must attract no requests.
+        }
         status.publish(role, raft, applier.visibility().index(), engine.now(), now);
     }
 }

@@ -60,7 +60,7 @@ final class ReadBarriers {
         List<Read> reads = waiting;
         waiting = new ArrayList<>();
         engine.touch(group);
-        if (group.isStopped()) {
+        if (!group.applies()) {
             fail(reads);
             return;
         }
@@ -79,7 +79,7 @@ final class ReadBarriers {
 
     private void confirmed(List<Read> reads) {
         querying = false;
-        if (group.isStopped()) {
+        if (!group.applies()) {
             fail(reads);
         } else {
             reads.forEach(this::awaitState);

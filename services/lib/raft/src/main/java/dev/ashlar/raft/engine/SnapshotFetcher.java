@@ -16,10 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.ashlar.common.disk.FileTree;
+import dev.ashlar.raft.StateMachine;
+import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.transport.NoDiskSpaceException;
 import dev.ashlar.raft.transport.PeerTransport;
 import dev.ashlar.raft.transport.SnapshotDirectory;
-import dev.ashlar.raft.wire.Endpoint;
 
 /**
  * Fetches the files of a snapshot before MicroRaft installs it.
@@ -31,7 +32,8 @@ import dev.ashlar.raft.wire.Endpoint;
  *   <li>The first such message starts a stream from the leader into a directory of its own. The files contain the state
  *       at an index at or above the snapshot's, which is just as good: the state skips the entries in between. No
  *       stream starts before the end of the last one is known here. A stream that failed for lack of disk space is not
- *       repeated until there is space.
+ *       repeated until there is space. Each file is verified on arrival; after damage, {@link SnapshotSources} names
+ *       another sender.
  *   <li>If the leader truncates its log meanwhile, the received files may be older than its next snapshot. The same
  *       directory then receives the changed files, repeatedly, until the copy is new enough. Each time fewer files have
  *       changed.
@@ -56,7 +58,7 @@ final class SnapshotFetcher {
      */
     private static final long FULL_RETRY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-    /** First and longest pause after receiving files that are older than the offered snapshot. */
+    /** First and longest pause after receiving files that are damaged, or older than the offered snapshot. */
     private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PAUSE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -70,6 +72,7 @@ final class SnapshotFetcher {
     private final Engine engine;
     private final PeerTransport transport;
     private final Path directory;
+    private final SnapshotSources sources = new SnapshotSources();
     private boolean fetching;
     private boolean discarded;
     /** Index of the newest offer. */
@@ -83,7 +86,7 @@ final class SnapshotFetcher {
     /** Directory in which files are arriving or have arrived. */
     private volatile Optional<SnapshotDirectory> arriving = Optional.empty();
 
-    /** Pause before the next stream after the last ones were older than the offer; 0 otherwise. */
+    /** Pause before the next stream after the last ones were unusable; 0 otherwise. */
     private long pauseNanos;
 
     private long pausedAtNanos;
@@ -103,6 +106,9 @@ final class SnapshotFetcher {
         if (chunk == null || request.getTerm() < group.node().state().term()) {
             return true;
         }
+        if (group.witness().isPresent()) {
+            return false;
+        }
         offeredIndex = request.getSnapshotIndex();
         long held = Math.max(group.groupState().stagedIndex(), group.state().appliedIndex());
         if (held >= offeredIndex) {
@@ -113,14 +119,14 @@ final class SnapshotFetcher {
                     && group.groupState().isReadyToInstall(offeredIndex);
         }
         if (!fetching && !discarded && isPauseOver() && mayFit()) {
-            start(group, Endpoint.memberOf(request.getSender()).nodeId());
+            start(group, sources.choose(request, group.local()));
         }
         return false;
     }
 
     private boolean mayInstall(RaftReplica group) {
         boolean may = group.groupState().mayInstall(offeredIndex);
-        boolean full = !may && !group.isStopped();
+        boolean full = !may && group.applies();
         if (full && !lacksDiskSpace) {
             LOG.warn("group {}: no disk space to install the snapshot; this replica lags until there is", group.id());
         }
@@ -152,7 +158,7 @@ final class SnapshotFetcher {
         group.groupState().unstage();
         SnapshotDirectory into;
         try {
-            into = directory();
+            into = directory(group.state());
         } catch (IOException e) {
             LOG.warn("group {}: cannot receive a snapshot: {}", group.id(), e.toString());
             return;
@@ -181,6 +187,7 @@ final class SnapshotFetcher {
                                 fromNode,
                                 noRoom.getMessage());
                     } else if (error != null) {
+                        failed(fromNode, error.getCause() instanceof StateDamagedException);
                         LOG.warn(
                                 "group {}: cannot fetch the snapshot from {}, will retry: {}",
                                 group.id(),
@@ -204,8 +211,8 @@ final class SnapshotFetcher {
             pauseNanos = 0;
             return;
         }
-        pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_MIN_NANOS, PAUSE_MAX_NANOS);
-        pausedAtNanos = engine.now();
+        sources.failed(fromNode, false);
+        pause();
         LOG.warn(
                 "group {}: {} offered a snapshot at index {} but sent one at {}; this replica lags and retries in {} s",
                 group,
@@ -215,14 +222,27 @@ final class SnapshotFetcher {
                 TimeUnit.NANOSECONDS.toSeconds(pauseNanos));
     }
 
+    private void failed(String fromNode, boolean isDamaged) {
+        sources.failed(fromNode, isDamaged);
+        if (isDamaged) {
+            pause();
+        }
+    }
+
+    private void pause() {
+        pauseNanos = Math.clamp(2 * pauseNanos, PAUSE_MIN_NANOS, PAUSE_MAX_NANOS);
+        pausedAtNanos = engine.now();
+    }
+
     /** Returns the directory of the last stream, or a new one if the state has taken that over. */
-    private SnapshotDirectory directory() throws IOException {
+    private SnapshotDirectory directory(StateMachine state) throws IOException {
         Optional<SnapshotDirectory> last = arriving.filter(into -> Files.isDirectory(into.path()));
         if (last.isPresent()) {
             return last.get();
         }
         return new SnapshotDirectory(
-                Files.createDirectories(directory.resolve(Long.toString(DIRECTORIES.incrementAndGet()))));
+                Files.createDirectories(directory.resolve(Long.toString(DIRECTORIES.incrementAndGet()))),
+                state::verifyReceived);
     }
 
     /** Any thread. Ignores files that vanish meanwhile. */
@@ -242,6 +262,7 @@ final class SnapshotFetcher {
         if (fetching || group.node().state().lastApplied() < offeredIndex) {
             return;
         }
+        sources.reset();
         lacksDiskSpace = false;
         if (arriving.isPresent()) {
             group.groupState().unstage();

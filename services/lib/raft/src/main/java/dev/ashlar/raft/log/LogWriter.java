@@ -351,6 +351,10 @@ final class LogWriter {
         }
     }
 
+    Optional<IOException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
     private UncheckedIOException failed(IOException cause) {
         if (failure == null) {
             failure = cause;

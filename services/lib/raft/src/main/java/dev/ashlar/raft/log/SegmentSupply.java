@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,7 +48,7 @@ final class SegmentSupply implements AutoCloseable {
     private long uncheckedBytes;
     private boolean checkDue = true;
     private boolean closed;
-    private IOException failure;
+    private volatile IOException failure;
     private volatile boolean full;
     /** Whether {@link #take} has timed out and the segment is still not ready. */
     private volatile boolean late;
@@ -85,6 +86,10 @@ final class SegmentSupply implements AutoCloseable {
     /** Disk space that the log occupies or could still take, as of the last check. */
     long roomBytes() {
         return roomBytes;
+    }
+
+    Optional<IOException> failure() {
+        return Optional.ofNullable(failure);
     }
 
     boolean ready() {

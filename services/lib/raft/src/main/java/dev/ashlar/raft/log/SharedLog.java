@@ -351,6 +351,11 @@ public final class SharedLog implements AutoCloseable {
         return supply.full();
     }
 
+    /** The I/O error after which this log cannot be written, or cannot get its next segment. Any thread. */
+    public Optional<IOException> failure() {
+        return writer.failure().or(supply::failure);
+    }
+
     /** Whether the disk is nearly full, or the log is several times larger than its target. Any thread. */
     public boolean crowded() {
         return supply.crowded() || files.bytes() > CROWDED_TARGETS * options.targetBytes();

@@ -62,10 +62,10 @@ final class LiveDatabase {
     private RocksDB db;
 
     /**
-     * Random id of the opened database, because each database counts its file names separately. Guarded by
+     * Random id of the opened database, because each database counts its file names separately. Written inside the
      * {@link #guard}.
      */
-    private long origin;
+    private volatile long origin;
 
     private volatile String damage = "";
 
@@ -120,6 +120,7 @@ final class LiveDatabase {
             openedAt.accept(index);
             durability.opened(index);
             db = opened;
+            damage = "";
             origin = UUID.randomUUID().getMostSignificantBits();
         } catch (RocksDBException e) {
             opened.close();
@@ -316,8 +317,15 @@ final class LiveDatabase {
         try {
             long from = checkpoint(path);
             // Writes continue meanwhile, so only the files themselves show the index that they contain.
-            return new CheckpointFiles(inspect(path), from, path);
+            return new CheckpointFiles(inspect(path), from, path, found -> {
+                if (from == origin) {
+                    damaged(found.getMessage());
+                }
+            });
         } catch (IOException | RuntimeException e) {
+            if (e instanceof StateDamagedException) {
+                damaged(e.getMessage());
+            }
             FileTree.delete(path);
             throw e;
         }
@@ -404,11 +412,17 @@ final class LiveDatabase {
 
     /** Converts the exception of a failed call, and remembers any damage that it reports. */
     IOException fault(String what, RocksDBException e) {
-        if (damage.isEmpty() && StateFaults.isDamage(e)) {
-            damage = StateFaults.describe(e);
-            LOG.error("the state in {} is damaged: {}", directory.live(), damage);
+        if (StateFaults.isDamage(e)) {
+            damaged(StateFaults.describe(e));
         }
         return StateFaults.fault(what, directory.live(), e);
+    }
+
+    private void damaged(String reason) {
+        if (damage.isEmpty()) {
+            damage = reason;
+            LOG.error("the state in {} is damaged: {}", directory.live(), reason);
+        }
     }
 
     /** Damage found in the files since the database was opened, or an empty string. */

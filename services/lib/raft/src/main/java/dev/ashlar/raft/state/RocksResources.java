@@ -15,11 +15,10 @@ import org.rocksdb.HyperClockCache;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
-import org.rocksdb.RateLimiter;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * Resources that all databases of a process share: memory, threads, disk bandwidth and options. One instance per
+ * Resources that all databases of a process share: memory, threads and options. One instance per
  * process; close it after the last state machine.
  *
  * <p>Memory: one cache of {@code blockCacheBytes + memtableBytes}. Memtables are charged to this cache, so both
@@ -36,7 +35,6 @@ public final class RocksResources implements AutoCloseable {
 
     private final Cache cache;
     private final WriteBufferManager writeBuffers;
-    private final RateLimiter rateLimiter;
     private final BloomFilter bloom;
 
     private final Options options;
@@ -49,21 +47,19 @@ public final class RocksResources implements AutoCloseable {
      * @param blockCacheBytes memory for data, index and filter blocks
      * @param memtableBytes memory for applied and not yet flushed data, of all databases together
      * @param compactionThreads native threads for compactions
-     * @param backgroundBytesPerSecond disk bandwidth of flushes and compactions together, 0 for no limit
      */
-    public record Budget(
-            long blockCacheBytes, long memtableBytes, int compactionThreads, long backgroundBytesPerSecond) {
+    public record Budget(long blockCacheBytes, long memtableBytes, int compactionThreads) {
         public Budget {
-            if (blockCacheBytes < MIB || memtableBytes < MIB || compactionThreads < 1 || backgroundBytesPerSecond < 0) {
+            if (blockCacheBytes < MIB || memtableBytes < MIB || compactionThreads < 1) {
                 throw new IllegalArgumentException("block cache and memtables need at least 1 MiB each, compactions at"
                         + " least 1 thread: " + blockCacheBytes + ", " + memtableBytes + ", " + compactionThreads);
             }
         }
 
-        /** Limits without a bandwidth limit. */
+        /** Limits with as many compaction threads as suit this machine. */
         public static Budget of(long blockCacheBytes, long memtableBytes) {
             int threads = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 4);
-            return new Budget(blockCacheBytes, memtableBytes, threads, 0);
+            return new Budget(blockCacheBytes, memtableBytes, threads);
         }
     }
 
@@ -71,9 +67,6 @@ public final class RocksResources implements AutoCloseable {
         RocksLibrary.load();
         cache = new HyperClockCache(budget.blockCacheBytes() + budget.memtableBytes(), 0, -1, false);
         writeBuffers = new WriteBufferManager(budget.memtableBytes(), cache, false);
-        // Without a limit, the limiter gets a very high one: this avoids a second code path.
-        rateLimiter =
-                new RateLimiter(budget.backgroundBytesPerSecond() == 0 ? 1L << 40 : budget.backgroundBytesPerSecond());
         bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
 
         Env.getDefault()
@@ -91,7 +84,6 @@ public final class RocksResources implements AutoCloseable {
                 .setEnv(Env.getDefault())
                 .setTableFormatConfig(tables())
                 .setWriteBufferManager(writeBuffers)
-                .setRateLimiter(rateLimiter)
                 // One database may take a quarter of the budget. The manager flushes earlier when all databases
                 // together reach it.
                 .setWriteBufferSize(Math.max(MIB, budget.memtableBytes() / 4))
@@ -173,7 +165,6 @@ public final class RocksResources implements AutoCloseable {
         options.close();
 
         bloom.close();
-        rateLimiter.close();
         writeBuffers.close();
         cache.close();
     }

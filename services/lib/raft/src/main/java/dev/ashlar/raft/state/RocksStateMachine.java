@@ -32,7 +32,7 @@ import dev.ashlar.raft.StateMachine;
  *       {@link LiveDatabase} makes them wait or fail, because a native call on a closed database would crash the
  *       process.
  *   <li>Damaged data, for example a block with a wrong checksum, fails the call that reads it and is remembered:
- *       {@link #damage()}.
+ *       {@link #fileDamage()}.
  * </ol>
  *
  * <p>Threads: see {@link StateMachine}. A subclass may read written data, and open and scan views, on any thread.
@@ -353,6 +353,11 @@ public abstract class RocksStateMachine implements StateMachine {
     }
 
     @Override
+    public final void verifyReceived(Path file) throws IOException {
+        TableFiles.verify(file);
+    }
+
+    @Override
     public final boolean hasSpaceToInstall() {
         return live.hasRoomToOpen();
     }
@@ -392,8 +397,8 @@ public abstract class RocksStateMachine implements StateMachine {
 
     // ---- faults and closing
 
-    /** Damage found in the files since the database was opened, or an empty string. Any thread. */
-    public final String damage() {
+    @Override
+    public final String fileDamage() {
         return database.damage();
     }
 

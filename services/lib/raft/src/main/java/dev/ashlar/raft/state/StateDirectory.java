@@ -119,6 +119,8 @@ final class StateDirectory {
     private static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
+        } catch (IOException e) {
+            throw new StateIoException("cannot sync " + path + ": " + e.getMessage(), e);
         }
     }
 }

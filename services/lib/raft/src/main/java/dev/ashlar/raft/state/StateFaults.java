@@ -3,6 +3,7 @@ package dev.ashlar.raft.state;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -13,6 +14,11 @@ import dev.ashlar.common.disk.FreeSpace;
 final class StateFaults {
     /** With less free space than this, RocksDB cannot write anything. */
     private static final long FULL_BYTES = 64 << 10;
+
+    private static final String EIO = "Input/output error";
+
+    /** The beginning of RocksDB's message for a failed read of a file. */
+    private static final Pattern READ = Pattern.compile("[Ww]hile (pread|reading)");
 
     private StateFaults() {}
 
@@ -37,7 +43,14 @@ final class StateFaults {
         if (isFull(e, usableBytes(directory))) {
             return new StateDiskFullException(text, e);
         }
-        return isDamage(e) ? new StateDamagedException(text, e) : new IOException(text, e);
+        if (isDamage(e)) {
+            return new StateDamagedException(text, e);
+        }
+        return isIoError(e) ? new StateIoException(text, e) : new IOException(text, e);
+    }
+
+    private static boolean isIoError(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
     }
 
     /**
@@ -51,7 +64,7 @@ final class StateFaults {
         return status != null
                 && (status.getSubCode() == Status.SubCode.NoSpace
                         || describe(e).contains("No space left")
-                        || (status.getCode() == Status.Code.IOError && !isDamage(e) && usableBytes < FULL_BYTES));
+                        || (isIoError(e) && !isDamage(e) && !describe(e).contains(EIO) && usableBytes < FULL_BYTES));
     }
 
     private static long usableBytes(Path directory) {
@@ -66,7 +79,10 @@ final class StateFaults {
         }
     }
 
-    /** Whether the error reports damaged files, as opposed to a full disk or a closed database. */
+    /**
+     * Whether the error reports damaged files: a wrong checksum, a missing file, or bytes that the disk cannot read. A
+     * failed write or sync is no damage, since the database never refers to an unfinished file.
+     */
     static boolean isDamage(RocksDBException e) {
         Status status = e.getStatus();
         if (status == null) {
@@ -75,7 +91,7 @@ final class StateFaults {
         String state = String.valueOf(status.getState());
         return status.getCode() == Status.Code.Corruption
                 || (status.getCode() == Status.Code.IOError
-                        && (state.contains("No such file") || state.contains("Input/output error")));
+                        && (state.contains("No such file") || (state.contains(EIO) && READ.matcher(state).find())));
     }
 
     /** Whether a call has ended early because its options said so. */
@@ -94,6 +110,9 @@ final class StateFaults {
         }
         if (text.contains("Permission") || text.contains("Read-only")) {
             return "Make the disk writable and start again; nothing was changed";
+        }
+        if (isIoError(e) && !isDamage(e)) {
+            return "Nothing is lost; check the disk and the limit of open files";
         }
         return "When the other replicas of the group are healthy, remove this replica with its directory and let it be"
                 + " rebuilt from them; never copy single files into it";

@@ -23,16 +23,33 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
 
+    /** Verifies the content of a received file. */
+    public interface Verifier {
+        void verify(Path file) throws IOException;
+    }
+
     private final Path path;
+    private final Verifier verifier;
     /** Names and lengths of the files that may stay. */
     private final Map<String, Long> immutable = new HashMap<>();
 
     private long origin;
     private boolean begun;
 
+    /** For files that their reader verifies. */
+    SnapshotDirectory(Path path) {
+        this(path, _ -> {});
+    }
+
     /** @param path an empty directory */
-    public SnapshotDirectory(Path path) {
+    public SnapshotDirectory(Path path, Verifier verifier) {
         this.path = path;
+        this.verifier = verifier;
+    }
+
+    /** Verifies a complete file, before it counts as received. */
+    void verify(String name) throws IOException {
+        verifier.verify(path.resolve(name));
     }
 
     public Path path() {

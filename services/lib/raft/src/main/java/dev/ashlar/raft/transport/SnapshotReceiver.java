@@ -82,6 +82,7 @@ final class SnapshotReceiver {
         }
         Announced file = announced();
         receiveData(file.name, file.bytes);
+        into.verify(file.name);
         if (type == SnapshotWire.LASTING_FILE) {
             into.addImmutable(file.name, file.bytes);
         }

@@ -48,6 +48,9 @@ final class SnapshotSender {
         }
         for (String name : names) {
             if (!kept.contains(name) || !snapshot.isImmutable(name)) {
+                // The checksums of the stream would cover damaged bytes too. Verifying all files in advance would
+                // leave the stream silent for too long.
+                snapshot.verify(name);
                 boolean immutable = held.isPresent() && snapshot.isImmutable(name);
                 try (FileChannel file = FileChannel.open(snapshot.directory().resolve(name), StandardOpenOption.READ)) {
                     total += file.size();

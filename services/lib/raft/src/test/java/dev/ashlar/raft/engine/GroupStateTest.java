@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * MicroRaft logs exceptions of its state machine and continues with a state that no longer matches. The failure must
- * therefore reach the replica, which stops (S3).
+ * therefore reach the replica, which applies nothing more (S3).
  */
 class GroupStateTest {
     private final List<Exception> told = new ArrayList<>();
@@ -80,6 +80,9 @@ class GroupStateTest {
 
         @Override
         public void membersCommitted(long index) {}
+
+        @Override
+        public void skipped(long index) {}
 
         @Override
         public void installed(long index) {

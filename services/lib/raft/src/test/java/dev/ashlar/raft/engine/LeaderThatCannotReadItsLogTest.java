@@ -8,13 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * A follower needs entries that its leader only has in its log, where they are damaged. The leader reports the damage
- * and continues. The leadership is then transferred, and the follower gets the entries from the new leader.
+ * and transfers its leadership, and the follower gets the entries from the new leader.
  */
 class LeaderThatCannotReadItsLogTest extends SimClusterTest {
     private static final int ENTRIES = 40;
 
     @Test
-    void reportsTheDamageAndContinuesUntilAnotherReplicaLeads() throws IOException {
+    void reportsTheDamageAndHandsOver() throws IOException {
         cluster = new SimCluster(41, 3, 1, 10_000, directory);
         cluster.startAll();
         cluster.world.runFor(4 * SECOND);
@@ -35,12 +35,7 @@ class LeaderThatCannotReadItsLogTest extends SimClusterTest {
         commit();
         assertThat(leader.group(0).logDamage()).contains("from the log");
         assertThat(leader.group(0).fault()).isEmpty();
-        assertThat(cluster.leader(0)).contains(leader);
-        assertThat(late.state(0).applied()).hasSizeLessThan(ENTRIES);
-
         SimNode whole = cluster.nodes().get(1);
-        leader.transfer(0, cluster.member(whole.id));
-        cluster.world.runFor(3 * SECOND);
         assertThat(cluster.leader(0)).contains(whole);
         commit();
         assertThat(whole.group(0).logDamage()).isEmpty();

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The state of one replica of group 0 fails to apply an entry. */
 class StateFailsOnOneReplicaTest extends SimClusterTest {
     @Test
-    void onlyTheFailedFollowerStopsAndSkipsNoEntry() {
+    void onlyTheFailedFollowerStopsApplyingAndSkipsNoEntry() {
         formed(11);
         SimNode victim = cluster.nodes().stream()
                 .filter(node -> node != cluster.leader(0).orElseThrow())
@@ -21,7 +21,7 @@ class StateFailsOnOneReplicaTest extends SimClusterTest {
     }
 
     @Test
-    void onlyTheFailedLeaderStopsAndAnotherReplicaLeads() {
+    void onlyTheFailedLeaderStopsApplyingAndAnotherReplicaLeads() {
         formed(12);
         failsOn(cluster.leader(0).orElseThrow());
     }
@@ -41,7 +41,7 @@ class StateFailsOnOneReplicaTest extends SimClusterTest {
         commit(20);
 
         assertThat(victim.group(0).fault()).contains("not what was written");
-        assertThat(victim.group(0).status().role()).isEqualTo(GroupStatus.Role.STOPPED);
+        assertThat(victim.group(0).status().role()).isEqualTo(GroupStatus.Role.FOLLOWER);
         assertThat(victim.state(0).applied())
                 .as("nothing after the entry that failed: one left out would make the replicas differ")
                 .isEqualTo(before);

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RateLimiter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,8 +43,9 @@ class CompactionsTest {
     @Test
     void aSnapshotThatIsAboutToBeInstalledCancelsACompaction(@TempDir Path directory) throws Exception {
         // At this rate the compaction takes seconds, first for its flush and then for itself.
-        try (RocksResources slow = new RocksResources(new RocksResources.Budget(8 << 20, 64 << 20, 1, 1 << 20));
-                Register register = new Register(slow, directory.resolve("state"))) {
+        try (RocksResources resources = new RocksResources(new RocksResources.Budget(8 << 20, 64 << 20, 1));
+                RateLimiter slow = new RateLimiter(1 << 20);
+                Register register = open(resources, slow, directory.resolve("state"))) {
             fill(register, 60);
             CompletableFuture<Void> compaction = compact(register);
             await(() ->
@@ -55,6 +57,11 @@ class CompactionsTest {
             StateFixture.turn(register, 61, "a=x");
             assertThat(register.value("a")).isEqualTo("x");
         }
+    }
+
+    private static Register open(RocksResources resources, RateLimiter limiter, Path directory) throws IOException {
+        resources.options().setRateLimiter(limiter);
+        return new Register(resources, directory);
     }
 
     @Test

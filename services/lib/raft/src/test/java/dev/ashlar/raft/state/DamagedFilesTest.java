@@ -1,13 +1,18 @@
 package dev.ashlar.raft.state;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Random;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
+
+import dev.ashlar.raft.SnapshotFiles;
+import dev.ashlar.raft.transport.SnapshotStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,9 +29,9 @@ class DamagedFilesTest {
             }
             flip(fixture.root.resolve("state"));
             try (Register register = fixture.open("state")) {
-                assertThat(register.damage()).isEmpty();
+                assertThat(register.fileDamage()).isEmpty();
                 assertThatThrownBy(register::checksum).isInstanceOf(StateDamagedException.class);
-                assertThat(register.damage()).containsIgnoringCase("corruption");
+                assertThat(register.fileDamage()).containsIgnoringCase("corruption");
                 // Data in other blocks can still be read, and no read returns wrong data.
                 int answered = 0;
                 for (int i = 0; i < 200; i++) {
@@ -39,6 +44,45 @@ class DamagedFilesTest {
                 }
                 assertThat(answered).isBetween(1, 199);
             }
+        }
+    }
+
+    @Test
+    void aBaseForTheArchiveEndsBeforeADamagedFile() throws IOException {
+        try (StateFixture fixture = new StateFixture();
+                Register register = fixture.open("state")) {
+            for (int i = 0; i < 200; i++) {
+                StateFixture.turn(register, i + 1, "key-" + i + "=" + value(i));
+            }
+            try (SnapshotFiles files = register.snapshot()) {
+                SnapshotStream.write(files, OutputStream.nullOutputStream());
+                assertThat(register.fileDamage()).isEmpty();
+
+                flip(fixture.root.resolve("state"));
+
+                assertThatThrownBy(() -> SnapshotStream.write(files, OutputStream.nullOutputStream()))
+                        .isInstanceOf(StateDamagedException.class);
+                assertThat(register.fileDamage()).contains("Corruption");
+            }
+        }
+    }
+
+    @Test
+    void anInstalledSnapshotEndsTheDamage() throws IOException {
+        try (StateFixture fixture = new StateFixture();
+                Register intact = fixture.open("intact");
+                Register register = fixture.open("state")) {
+            for (int i = 0; i < 200; i++) {
+                StateFixture.turn(register, i + 1, "key-" + i + "=" + value(i));
+            }
+            register.snapshot().close();
+            flip(fixture.root.resolve("state"));
+            assertThatThrownBy(register::checksum).isInstanceOf(StateDamagedException.class);
+            StateFixture.turn(intact, 201, "a=1");
+
+            register.install(intact.snapshot().directory());
+
+            assertThat(register.fileDamage()).isEmpty();
         }
     }
 
@@ -83,11 +127,11 @@ class DamagedFilesTest {
         return text.toString();
     }
 
-    /** Flips a bit in a data block in the middle of the only table file. */
-    private static void flip(Path state) throws IOException {
+    /** Flips a bit in a data block in the middle of the largest table file. */
+    static void flip(Path state) throws IOException {
         try (Stream<Path> files = Files.list(state)) {
             Path table = files.filter(file -> file.toString().endsWith(".sst"))
-                    .findFirst()
+                    .max(Comparator.comparingLong(file -> file.toFile().length()))
                     .orElseThrow();
             try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
                 long middle = file.length() / 2;

@@ -5,14 +5,14 @@ import dev.ashlar.raft.Command;
 /** A command that counts the reported outcomes. */
 final class OutcomeCounter implements Command {
     private final byte[] bytes;
-    int applied;
-    int failed;
+    volatile int applied;
+    volatile int failed;
 
     OutcomeCounter(String command) {
         bytes = Register.bytes(command);
     }
 
-    void applied() {
+    synchronized void applied() {
         applied++;
     }
 
@@ -22,7 +22,7 @@ final class OutcomeCounter implements Command {
     }
 
     @Override
-    public void failed(Failure failure) {
+    public synchronized void failed(Failure failure) {
         failed++;
     }
 }
