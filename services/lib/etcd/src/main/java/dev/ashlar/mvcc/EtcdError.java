@@ -95,6 +95,7 @@ public enum EtcdError {
     MESSAGE_TOO_LARGE(
             Code.RESOURCE_EXHAUSTED, "grpc: received message larger than max (2097152 bytes); nothing was changed"),
     SNAPSHOT_BROKEN(Code.UNAVAILABLE, "ashlar: the snapshot was aborted and is not usable; request another one"),
+    BEHIND(Code.UNAVAILABLE, "ashlar: this store cannot catch up with the leader; watch through another store"),
     NO_REPLICA(
             Code.UNAVAILABLE,
             "ashlar: this store has no replica of the keys, which this call needs; ask another store"),

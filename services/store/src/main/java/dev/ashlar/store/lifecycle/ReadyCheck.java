@@ -1,5 +1,6 @@
 package dev.ashlar.store.lifecycle;
 
+import dev.ashlar.store.membership.CutOffShards;
 import java.util.ArrayList;
 import java.util.List;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -16,8 +17,8 @@ import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;
 
 /**
- * Readiness check: the store is registered or has started without coordinators, is not stopping, has no fault, and has
- * become ready once ({@link ReadyState}).
+ * Readiness check: the store is registered or has started without coordinators, is not stopping, has no fault, has
+ * become ready once ({@link ReadyState}), and is not cut off from all leaders ({@link CutOffShards}).
  */
 @Readiness
 @ApplicationScoped
@@ -29,6 +30,7 @@ public class ReadyCheck implements HealthCheck {
     private final ClusterMap map;
     private final Replicas replicas;
     private final ReadyState readiness;
+    private final CutOffShards cutOff;
     private final ConnectionDrain connectionDrain;
     // Not static: a native executable would keep the value of the machine that built it.
     private final boolean onKubernetes = System.getenv("KUBERNETES_SERVICE_HOST") != null;
@@ -40,12 +42,14 @@ public class ReadyCheck implements HealthCheck {
             ClusterMap map,
             Replicas replicas,
             ReadyState readiness,
+            CutOffShards cutOff,
             ConnectionDrain connectionDrain) {
         this.node = node;
         this.membership = membership;
         this.map = map;
         this.replicas = replicas;
         this.readiness = readiness;
+        this.cutOff = cutOff;
         this.connectionDrain = connectionDrain;
     }
 
@@ -73,6 +77,9 @@ public class ReadyCheck implements HealthCheck {
         }
         if (!replicas.fault().isEmpty()) {
             reasons.add(replicas.fault());
+        }
+        if (cutOff.containsAll()) {
+            reasons.add("the store has lost contact with the leader of every shard; check its network and its disk");
         }
         if (reasons.isEmpty()) {
             reasons.addAll(readiness.waitingFor());

@@ -32,6 +32,7 @@ public class ClusterMap {
     private volatile List<CoordinatorInfo> coordinators = List.of();
     private volatile Optional<List<String>> problems = Optional.empty();
     private volatile boolean confirmed;
+    private volatile Runnable onUpdate = () -> {};
     private MapFile file;
     /** Whether the file is older than the map in memory, because the disk was full. */
     private boolean unwritten;
@@ -123,6 +124,12 @@ public class ClusterMap {
             unwritten = true;
         }
         confirmed = true;
+        onUpdate.run();
+    }
+
+    /** Sets the task that runs after each heartbeat response. */
+    void onUpdate(Runnable task) {
+        onUpdate = task;
     }
 
     private void replace(MapState state) throws IOException {

@@ -1,9 +1,13 @@
 package dev.ashlar.store.replica;
 
+import dev.ashlar.raft.Command;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import dev.ashlar.raft.GroupStatus;
@@ -47,6 +51,18 @@ public record Replica(int shard, Member local, ReplicatedGroup group, KvReader k
      */
     public boolean mayAnswerReads() {
         return votes() && !stopped() && kv.damage().isEmpty();
+    }
+
+    /**
+     * {@link ReplicatedGroup#readBarrier} for a caller without a deadline of its own. The engine does not end a barrier while the
+     * disk keeps the state from being written. Exactly one callback runs, on any thread.
+     */
+    public void readBarrier(int scope, long timeoutMs, Runnable ready, Consumer<Command.Failure> failed) {
+        CompletableFuture<Runnable> next = new CompletableFuture<>();
+        var unused = next.completeOnTimeout(
+                        () -> failed.accept(Command.Failure.NOT_LEADER), timeoutMs, TimeUnit.MILLISECONDS)
+                .thenAccept(Runnable::run);
+        group.readBarrier(scope, () -> next.complete(ready), failure -> next.complete(() -> failed.accept(failure)));
     }
 
     /** Number of committed entries that are not applied here yet. */

@@ -1,5 +1,6 @@
 package dev.ashlar.store.watch;
 
+import dev.ashlar.store.membership.CutOffShards;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Inject;
@@ -64,6 +67,7 @@ public class Feed {
     private static final long FAILED_NANOS = 250_000_000;
 
     private static final long LOST_NANOS = 15_000_000_000L;
+    private static final long CHECK_NANOS = 1_000_000_000;
     /** How long a stop waits until the clients have been notified, in milliseconds. */
     private static final long STOP_MS = 5_000;
 
@@ -74,6 +78,7 @@ public class Feed {
 
     private final ClusterMap map;
     private final RowSource source;
+    private final IntPredicate isCutOff;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean signalled = new AtomicBoolean();
     private final AtomicInteger watchers = new AtomicInteger();
@@ -85,6 +90,7 @@ public class Feed {
     private final UnsentBytes unsent;
     private final Eviction eviction = new Eviction();
     private long turnBytes;
+    private long checkedNanos = System.nanoTime();
     private ShardTailer tailer;
     private CatchUp catchUp;
     private Heartbeats heartbeats;
@@ -92,11 +98,12 @@ public class Feed {
     private volatile Thread thread;
 
     @Inject
-    Feed(ClusterMap map, RowSource source, StoreMemory memory) {
-        this(map, source, memory.watchUnsentBytesMax(), memory.budget().defaultAccount());
+    Feed(ClusterMap map, RowSource source, CutOffShards cutOff, StoreMemory memory) {
+        this(map, source, cutOff::contains, memory.watchUnsentBytesMax(), memory.budget().defaultAccount());
     }
 
-    Feed(ClusterMap map, RowSource source, long unsentBytesMax, Account account) {
+    Feed(ClusterMap map, RowSource source, IntPredicate isCutOff, long unsentBytesMax, Account account) {
+        this.isCutOff = isCutOff;
         this.account = account;
         this.map = map;
         this.source = source;
@@ -283,6 +290,10 @@ public class Feed {
             for (int shard : tailer.lost(nowNanos, LOST_NANOS)) {
                 endWatchesOf(shard);
             }
+        }
+        if (nowNanos - checkedNanos >= CHECK_NANOS) {
+            checkedNanos = nowNanos;
+            IntStream.range(0, before.length).filter(isCutOff).forEach(this::endWatchesOf);
         }
         if (!busy) {
             pause(PAUSE_NANOS);

@@ -41,13 +41,14 @@ public class RowSource {
         this.vertx = vertx;
     }
 
-    /** Returns the local replica if it is fresh enough. */
+    /** Returns the local replica if it is intact and fresh enough. */
     Optional<Replica> local(int shard) {
         return Optional.ofNullable(replicas.of(shard)).filter(this::isFresh);
     }
 
     private boolean isFresh(Replica replica) {
-        return replica.group().stalenessMs() <= STALENESS_MS_MAX;
+        return replica.group().stalenessMs() <= STALENESS_MS_MAX
+                && replica.kv().damage().isEmpty();
     }
 
     /**

@@ -261,7 +261,7 @@ class FeedTest {
                 return new MapState(CLUSTER, count, 1, new ArrayList<>(), new ArrayList<>());
             }
         };
-        return new Feed(map, shards, UNSENT_BYTES_MAX, budget.defaultAccount());
+        return new Feed(map, shards, _ -> false, UNSENT_BYTES_MAX, budget.defaultAccount());
     }
 
     private static String keyOf(int shard, int shards) {

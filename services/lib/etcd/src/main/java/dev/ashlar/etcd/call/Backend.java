@@ -72,13 +72,16 @@ public interface Backend {
     /** The revision that this store has applied, once it is not lower than {@link #current()}. */
     Future<Long> caughtUp();
 
-    /** As {@link #caughtUp}, but a new replica need not be complete while {@link #changes} can come from the leader. */
+    /** As {@link #caughtUp}, but the replica may be behind while {@link #changes} can come from the leader. */
     default Future<Long> readyToWatch() {
         return caughtUp();
     }
 
     /** Whether {@link #permit} can judge a watch without a leader. A new, empty replica knows no users, and permits all. */
     boolean knowsRights();
+
+    /** Whether this store has lost a leader that other stores still have, so that its watches would miss changes. */
+    boolean isCutOff();
 
     /** The changes of the keyspace, at least up to {@link #revision()}. */
     ChangePages changes();

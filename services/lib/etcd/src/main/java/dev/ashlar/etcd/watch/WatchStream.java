@@ -29,7 +29,8 @@ import dev.ashlar.mvcc.EtcdException;
  *       above one that was not, and never before the start of a watch.
  *   <li>A client that does not read gets nothing more until it does, and its requests wait. The stream holds no events
  *       meanwhile: it reads them again.
- *   <li>The stream outlasts a lost leader, a replica that comes or goes, and a lack of memory: it tries again.
+ *   <li>The stream outlasts a lost leader, a replica that comes or goes, and a lack of memory: it tries again. It ends when
+ *       only this store gets no changes, so that the client resumes at another one.
  * </ol>
  *
  * <p>Belongs to one event loop.
@@ -362,7 +363,9 @@ public final class WatchStream {
      * what has failed. Must be called now and then.
      */
     public void check() {
-        if (!watchers.isEmpty()) {
+        if (backend.isCutOff()) {
+            fail(EtcdError.BEHIND);
+        } else if (!watchers.isEmpty()) {
             backend.problem().ifPresent(problem -> failUnlessTransient(problem.exception()));
         }
         for (Watcher watcher : List.copyOf(watchers.values())) {

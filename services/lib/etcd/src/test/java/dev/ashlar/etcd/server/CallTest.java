@@ -68,7 +68,7 @@ class CallTest {
         client.close();
     }
 
-    private static End failed(EtcdError error) {
+    static End failed(EtcdError error) {
         return new End(200, Integer.toString(error.code().number()), error.text());
     }
 

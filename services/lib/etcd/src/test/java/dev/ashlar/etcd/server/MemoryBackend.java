@@ -66,6 +66,7 @@ final class MemoryBackend implements Backend {
 
     private volatile boolean hasLeader = true;
     private volatile boolean knowsRights = true;
+    private volatile boolean isCutOff;
     private volatile long shownRevisionMax = Long.MAX_VALUE;
     private volatile CompletableFuture<Void> readsWaitFor = CompletableFuture.completedFuture(null);
 
@@ -267,6 +268,15 @@ final class MemoryBackend implements Backend {
     @Override
     public boolean knowsRights() {
         return knowsRights;
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return isCutOff;
+    }
+
+    void cutOff() {
+        isCutOff = true;
     }
 
     void knowsRights(boolean value) {

@@ -266,6 +266,15 @@ class WatchesTest {
         assertThat(next(stream).getEventsCount()).isEqualTo(1);
     }
 
+    @Test
+    void aStoreThatIsCutOffSendsItsWatchesToAnotherStore() throws Exception {
+        Stream stream = watch(prefix());
+
+        backend.cutOff();
+
+        assertThat(stream.awaitEnd()).isEqualTo(CallTest.failed(EtcdError.BEHIND));
+    }
+
     // ---- Requests
 
     @Test

@@ -27,7 +27,7 @@ import dev.ashlar.store.etcd.local.Permissions;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 
 /**
- * Source of the changes for etcd's watches: the local replica, or the leader while there is no replica or it is catching up.
+ * Source of the changes for etcd's watches: the local replica, or the leader while the replica is missing, behind or damaged.
  * Also the leader's side of that. On event loops.
  */
 @Singleton
@@ -51,19 +51,40 @@ class ChangeFeed {
     /** Reads a page, for which the caller has reserved memory. */
     Future<Changes> read(int number, ChangeQuery query) {
         Optional<Seen> seen = local.seen(number);
-        if (seen.isPresent() && (local.isSettled() || seen.get().revision() >= query.revision())) {
+        if (seen.isEmpty()) {
+            return fromLeader(number, query);
+        }
+        boolean isIntact =
+                local.replica().filter(here -> here.kv().damage().isEmpty()).isPresent();
+        if (isIntact && (local.isSettled() || seen.get().revision() >= query.revision())) {
             return local.changes(number, query);
         }
+        return fromLeader(number, query).recover(cause -> {
+            if (!(cause instanceof EtcdException refused)) {
+                return Future.failedFuture(cause);
+            }
+            if (refused.error() != EtcdError.NO_REPLICA) {
+                return Future.failedFuture(EtcdError.NO_LEADER.exception()); // The watch tries again.
+            }
+            return isIntact ? afterCatchUp(number, query) : Future.failedFuture(cause);
+        });
+    }
+
+    private Future<Changes> fromLeader(int number, ChangeQuery query) {
         return leader.changes(number, ForwardedChanges.request(query))
-                .map(response -> ForwardedChanges.page(query, response.toByteArray()))
-                // A replica that knows the keyspace will catch up, and the watch waits for that.
-                .recover(cause -> Future.failedFuture(
-                        seen.isPresent() && cause instanceof EtcdException ? EtcdError.NO_LEADER.exception() : cause));
+                .map(response -> ForwardedChanges.page(query, response.toByteArray()));
+    }
+
+    /** For a keyspace with etcd's users, whose changes the leader does not pass on. */
+    private Future<Changes> afterCatchUp(int number, ChangeQuery query) {
+        return leader.position(number)
+                .compose(position -> local.appliedForWatch(position.getRaftAppliedIndex()))
+                .compose(applied -> local.changes(number, query));
     }
 
     /** Fails when the leader passes no changes of a keyspace to other stores. */
     Future<Void> checkServed(int number, long newest) {
-        return read(number, new ChangeQuery(newest + 1, 0, false, 1, true)).mapEmpty();
+        return fromLeader(number, new ChangeQuery(newest + 1, 0, false, 1, true)).mapEmpty();
     }
 
     /** The encoded response to another store's {@link ChangesRequest}. Its memory is reserved until the listeners return. */

@@ -266,19 +266,34 @@ public final class EtcdBackend implements Backend {
     public Future<Long> readyToWatch() {
         return position().compose(told -> {
             long newest = told.getHeader().getRevision();
-            if (local.isSettled() || seen().isPresent()) {
-                return applied(told).map(there -> {
-                    if (isBeingCopied()) {
-                        throw EtcdError.COPYING.exception();
-                    }
-                    return Math.max(newest, revision());
-                });
-            }
-            // Until a replica knows the keyspace, nothing here can check the rights of etcd's users.
-            Future<Void> served = permissions.areNeeded() ? Future.succeededFuture() : feed.checkServed(number, newest);
-            return served.recover(refused -> local.replica().isPresent() ? applied(told) : Future.failedFuture(refused))
-                    .map(newest);
+            long index = told.getRaftAppliedIndex();
+            Future<Void> ready = local.isSettled() || seen().isPresent()
+                    ? local.appliedSoon(index).recover(behind -> readyWhileBehind(newest, index))
+                    : readyWhileBehind(newest, index);
+            return ready.map(there -> {
+                if (isBeingCopied()) {
+                    throw EtcdError.COPYING.exception();
+                }
+                return Math.max(newest, revision());
+            });
         });
+    }
+
+    /** Only a current replica knows the rights of etcd's users, or the end of a copy. Other watches can use the leader. */
+    private Future<Void> readyWhileBehind(long newest, long index) {
+        boolean hasUsers = !permissions.areNeeded()
+                && seen().filter(keyspace -> keyspace.auth().getEnabled()).isPresent();
+        if (hasUsers || isBeingCopied()) {
+            return local.appliedForWatch(index);
+        }
+        Future<Void> served = permissions.areNeeded() ? Future.succeededFuture() : feed.checkServed(number, newest);
+        return served.recover(
+                refused -> local.replica().isPresent() ? local.appliedForWatch(index) : Future.failedFuture(refused));
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return local.isCutOff();
     }
 
     @Override

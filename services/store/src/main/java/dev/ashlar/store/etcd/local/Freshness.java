@@ -1,5 +1,7 @@
 package dev.ashlar.store.etcd.local;
 
+import dev.ashlar.store.forward.Deadlines;
+import dev.ashlar.store.forward.RequestDeadlines;
 import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -22,9 +24,11 @@ import dev.ashlar.store.replica.Replicas;
 public class Freshness {
     private final Vertx vertx;
     private final Replicas replicas;
+    private final RequestDeadlines deadlines;
 
     @Inject
-    Freshness(Vertx vertx, Replicas replicas) {
+    Freshness(Vertx vertx, Replicas replicas, RequestDeadlines deadlines) {
+        this.deadlines = deadlines;
         this.vertx = vertx;
         this.replicas = replicas;
     }
@@ -62,14 +66,35 @@ public class Freshness {
         if (replica.group().leaseValid(scope)) {
             return Future.succeededFuture();
         }
-        Promise<Void> confirmed = Promise.promise();
+        Barrier barrier = new Barrier();
+        deadlines.add(barrier, System.nanoTime());
         Context context = vertx.getOrCreateContext();
         replica.group()
                 .readBarrier(
                         scope,
-                        () -> context.runOnContext(now -> confirmed.tryComplete()),
-                        failure -> context.runOnContext(now -> confirmed.tryFail(EtcdError.NO_LEADER.exception())));
-        return confirmed.future();
+                        () -> context.runOnContext(now -> barrier.passed()),
+                        failure -> context.runOnContext(now -> barrier.failed()));
+        return barrier.result.future();
+    }
+
+    /** A read barrier with a deadline: the engine does not end it while the disk keeps the state from being written. */
+    private static final class Barrier extends Deadlines.Entry {
+        private final Promise<Void> result = Promise.promise();
+
+        void passed() {
+            done();
+            result.tryComplete();
+        }
+
+        void failed() {
+            done();
+            result.tryFail(EtcdError.NO_LEADER.exception());
+        }
+
+        @Override
+        protected void expired() {
+            failed();
+        }
     }
 
     private boolean hasKeyspaces() {

@@ -1,5 +1,6 @@
 package dev.ashlar.store.etcd.local;
 
+import dev.ashlar.store.membership.CutOffShards;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -31,11 +32,13 @@ public class LocalKeyspaces {
     private static final long STALE_MS = 2_000;
 
     private static final long CATCH_UP_MS = 5_000;
+    private static final long SOON_MS = 500;
     /** In place of the revision of a keyspace that was deleted. */
     public static final long GONE = -1;
 
     private final Vertx vertx;
     private final Replicas replicas;
+    private final CutOffShards cutOff;
     private final Map<Integer, Listeners> listeners = new ConcurrentHashMap<>();
     /** Who waits for an entry of the log. */
     private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
@@ -60,7 +63,8 @@ public class LocalKeyspaces {
     }
 
     @Inject
-    LocalKeyspaces(Vertx vertx, Replicas replicas) {
+    LocalKeyspaces(Vertx vertx, Replicas replicas, CutOffShards cutOff) {
+        this.cutOff = cutOff;
         this.vertx = vertx;
         this.replicas = replicas;
     }
@@ -106,6 +110,10 @@ public class LocalKeyspaces {
         return !silence.isTooLong() || isSettled();
     }
 
+    public boolean isCutOff() {
+        return cutOff.contains(Replicas.KEYSPACES);
+    }
+
     private void written(Replica replica) {
         waiting.forEach(Runnable::run);
         VisibleKeyspaces keyspaces = replica.kv().keyspaces();
@@ -115,6 +123,20 @@ public class LocalKeyspaces {
 
     /** Completes when the replica has applied an entry of the log. Fails when that takes long. On an event loop. */
     public Future<Void> applied(long index) {
+        return applied(index, CATCH_UP_MS, EtcdError.TIMEOUT);
+    }
+
+    /** The same for a watch, which would retry after a timeout: fails with {@link EtcdError#BEHIND}. */
+    public Future<Void> appliedForWatch(long index) {
+        return applied(index, CATCH_UP_MS, EtcdError.BEHIND);
+    }
+
+    /** The same for a caller that can turn to the leader instead: waits only as long as a healthy replica needs. */
+    public Future<Void> appliedSoon(long index) {
+        return applied(index, SOON_MS, EtcdError.BEHIND);
+    }
+
+    private Future<Void> applied(long index, long waitMs, EtcdError whenLate) {
         Promise<Void> applied = Promise.promise();
         Context context = vertx.getOrCreateContext();
         Runnable look = () -> {
@@ -125,7 +147,7 @@ public class LocalKeyspaces {
             }
         };
         waiting.add(look);
-        long deadline = vertx.setTimer(CATCH_UP_MS, late -> applied.tryFail(EtcdError.TIMEOUT.exception()));
+        long deadline = vertx.setTimer(waitMs, late -> applied.tryFail(whenLate.exception()));
         look.run();
         return applied.future().onComplete(done -> {
             waiting.remove(look);

@@ -1,5 +1,6 @@
 package dev.ashlar.store.forward.command;
 
+import dev.ashlar.common.Limits;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -123,7 +124,7 @@ public class LeaderLookups {
         if (replica.group().leaseValid(scope)) {
             execute(threads, told, work);
         } else {
-            replica.group().readBarrier(scope, () -> execute(threads, told, work), told::failed);
+            replica.readBarrier(scope, Limits.WRITE_TIMEOUT_MS, () -> execute(threads, told, work), told::failed);
         }
     }
 

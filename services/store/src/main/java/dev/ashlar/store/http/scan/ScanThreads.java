@@ -1,5 +1,6 @@
 package dev.ashlar.store.http.scan;
 
+import dev.ashlar.common.Limits;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -43,9 +44,9 @@ public class ScanThreads {
         if (replica.group().leaseValid(keyspace.tenant())) {
             ready.complete(true);
         } else {
-            replica.group()
-                    .readBarrier(
+            replica.readBarrier(
                             keyspace.tenant(),
+                            Limits.WRITE_TIMEOUT_MS,
                             () -> ready.complete(true),
                             failure -> ready.completeExceptionally(new ApiException(
                                     ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));

@@ -1,5 +1,6 @@
 package dev.ashlar.store.http.scan;
 
+import dev.ashlar.common.Limits;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -93,13 +94,15 @@ public class ShardPages {
             LeaderWait wait,
             Context loop,
             CompletableFuture<ScanPage> page) {
+        long beganNanos = System.nanoTime();
         Replica replica = replicas.of(shard);
         page(replica, shard, keyspace, request, loop).whenComplete((read, failed) -> {
             if (failed == null) {
                 page.complete(read);
             } else {
                 loop.runOnContext(now -> {
-                    if (!isLeaderless(failed) || !wait.retry(() -> ask(shard, keyspace, request, wait, loop, page))) {
+                    boolean timedOut = (System.nanoTime() - beganNanos) / 1_000_000 >= Limits.WRITE_TIMEOUT_MS;
+                    if (timedOut || !isLeaderless(failed) || !wait.retry(() -> ask(shard, keyspace, request, wait, loop, page))) {
                         page.completeExceptionally(failed);
                     }
                 });
