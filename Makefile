@@ -36,7 +36,7 @@ release: ## VERSION=1.2.3: commit and push a new version; AUTO=1 promotes or rev
 	@bin/rollout release "$(VERSION)"
 promote: ## Update one more pod
 	@bin/rollout promote
-rollback: ## Revert the commits of the newest release
+rollback: ## Return all pods to the previous version
 	@bin/rollout rollback
 scale: ## REPLICAS=5: change the number of stores
 	@bin/rollout scale "$(REPLICAS)"

@@ -25,8 +25,17 @@ auto_release() { # VERSION
     die "$service $1 was reverted: 'git show' has the figures"
   fi
   start_release "$1"
-  if [ "$partition" = 0 ] && [ "$(last_step)" != 'promote 0 auto' ]; then return; fi
-  # A revert goes back to before the newest commit of make release, so that must be the commit which set this version.
+  if [ "$partition" = 0 ]; then
+    read_versions
+    [[ $set_by == release || $set_by == rollback ]] ||
+      die "commit ${set_in:0:9} has given $service $1 to all pods without a canary, so it cannot be judged; nothing was changed. For a canary: $make rollback, then this command again"
+    if [ "$(last_step)" != 'promote 0 auto' ]; then
+      say "no step is left to judge"
+      await
+      return
+    fi
+  fi
+  # A revert restores the whole file, and must not undo somebody's edit of it.
   git log -1 --format=%B -- "$version_file" | grep -qxF "Rollout: $service release $1" ||
     die "$service $1 was not set by $make release, or $version_file has changed since, so it cannot be reverted automatically. Nothing was changed; continue with $make promote"
   while :; do
@@ -142,7 +151,7 @@ metrics_of() { # POD
 }
 
 series_of() { # POD PAGE: the lines of a metrics page that canary.awk reads
-  sed -En "s/^ashlar_(requests_total|request_latency_seconds_bucket|shard_[a-z]+|coordinator_applied_index)[{ ]/metric $1 &/p" "$2" &&
+  sed -En "s/^ashlar_(requests_total|request_latency_seconds_bucket|shard_[a-z]+|shard_lag_entries|alarm|coordinator_(applied_index|disk_full|disk_slow))[{ ]/metric $1 &/p" "$2" &&
     echo "metric $1 up 1"
 }
 

@@ -38,6 +38,8 @@ class AutoReleaseTest {
             ashlar_requests_total{kind="get",outcome="error"} 0.0
             ashlar_request_latency_seconds_bucket{kind="get",le="+Inf"} 0.0
             ashlar_shard_revision{shard="0"} 1.0
+            ashlar_shard_lag_entries{shard="0"} 0.0
+            ashlar_alarm{name="replica_damaged"} 0.0
             """;
     /** A sleep of whole seconds only advances the script's clock. */
     private static final String RELEASE = """
@@ -167,6 +169,22 @@ class AutoReleaseTest {
         assertThat(installation.run(RELEASE + "; [ $? = 1 ]"))
                 .contains("cannot be reverted automatically")
                 .doesNotContain("judging");
+    }
+
+    @Test
+    void tagThatWasPushedToAllPodsIsNotReportedAsJudged() throws Exception {
+        installation.replace("gitops/overlays/rolling/store/version.yaml", "store:0.1.0", "store:2.0.0");
+        installation.push();
+
+        assertThat(installation.refused(RELEASE)).contains("without a canary", "make rollback");
+    }
+
+    @Test
+    void alarmOnTheMetricsPageRevertsTheRelease() throws Exception {
+        Programs.replace(directory.resolve("page"), "damaged\"} 0.0", "damaged\"} 1.0");
+
+        assertThat(installation.run(RELEASE + "; [ $? = 1 ]"))
+                .contains("was reverted: store-2 has raised the alarm replica_damaged");
     }
 
     @Test

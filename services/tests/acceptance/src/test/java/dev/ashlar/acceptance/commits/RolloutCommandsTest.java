@@ -307,7 +307,7 @@ class RolloutCommandsTest {
         Ended ended = run(clone, environment, rolloutCommand("scale", "3"));
 
         assertThat(ended.text())
-                .contains("store-3 is stopping, store-4 is stopping", "make scale REPLICAS=3 again waits on");
+                .contains("store-3 is stopping, store-4 is stopping", "make scale REPLICAS=3 again, which only waits");
         assertThat(ok(clone, "git", "log", "-2", "--format=%s")).isEqualTo("Scale store to 3\nScale store to 5");
         Files.writeString(directory.resolve("pods"), "");
         assertThat(run(clone, environment, rolloutCommand("scale", "3")).text()).contains("already has 3", "done: ");

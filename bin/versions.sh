@@ -1,0 +1,74 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout has the variables of the overlay, and uses the results
+# Reads the versions of a service from the git history, whoever committed them. Sourced by bin/rollout.
+
+HISTORY_MAX=200 # commits that change the version, the partition or the parameters
+
+# Sets these variables:
+#   set_by            how the current version was set: release or rollback (by these commands), revert (by hand, to the
+#                     version before), downgrade (by hand, to a still earlier one), or hand (to a new one)
+#   set_in            the commit that set it
+#   previous_commit   the last commit with the version to which a rollback returns, or `none`
+#   skipped           the images between that version and the current one
+read_versions() {
+  local found
+  found=$(version_history | LC_ALL=C awk '
+    { commit[NR] = $1; image[NR] = $2; partition[NR] = $3; step[NR] = $4 }
+    END {
+      set_by = "hand"; set_in = previous_commit = "none"
+      for (i = NR; i >= 1; i--) {
+        if (image[i] != image[i + 1]) change(image[i + 1], image[i], i)
+        if (partition[i] == 0) on_all_pods = 1
+      }
+      print set_by, set_in, previous_commit, skipped
+    }
+    function change(old, new, i) {
+      set_in = commit[i]
+      set_by = step[i] != "" ? step[i] : !(new in good) ? "hand" : new == previous ? "revert" : "downgrade"
+      if (set_by != "hand") delete rolled_back[new]
+      if (set_by != "hand" && set_by != "release") {
+        rolled_back[old] = 1
+        delete good[old]
+      } else if (old != "" && (set_by == "release" || (on_all_pods && !(old in rolled_back)))) {
+        # A release always returns to the version that it replaced, which the pods below its partition still run.
+        good[old] = 1; previous = old; previous_commit = commit[i + 1]; skipped = ""
+      } else skipped = skipped " " old
+      on_all_pods = 0
+    }') || die "cannot read the history of $version_file, since git or awk has failed; nothing was changed"
+  read -r set_by set_in previous_commit skipped <<< "$found"
+}
+
+# Lines `COMMIT IMAGE PARTITION [STEP]`, the newest first.
+version_history() {
+  local parameters=$tree/parameters/parameters.yaml example=https://git.example/you/ashlar.git
+  local commits commit reference at step repository
+  repository=$(parameter repoURL)
+  commits=$(pushed_commits HEAD "$version_file" "$parameters" ${rollout_file:+"$rollout_file"} | sed -n "1,${HISTORY_MAX}p") || return
+  for commit in $commits; do
+    # The history of a fork begins with the commits of Ashlar itself, whose tag this installation never ran.
+    if [[ $repository != "$example" && $(value_at "$commit" "$parameters" repoURL .) == "$example" ]]; then break; fi
+    reference=$(value_at "$commit" "$version_file" image "$(image_of "$service")")
+    [ -n "$reference" ] || continue
+    at=${rollout_file:+$(value_at "$commit" "$rollout_file" partition "$NUMBER")}
+    # For a merge, this finds the message of the merged commit.
+    step=$(git log -1 --format=%B "$commit" -- "$version_file" | sed -En "s/^Rollout: $service (release|rollback).*/\1/p") || return
+    echo "$commit $reference ${at:-0} ${step##*$'\n'}"
+  done
+}
+
+# The commits that changed these files on the branch that Argo CD follows, the newest first. A merged pull request is
+# one change. The merge of a `git pull` has that branch as its second parent.
+pushed_commits() { # FROM FILE...
+  local log commit subject
+  log=$(git log --first-parent -n "$HISTORY_MAX" --format='%H %s' "$1" -- "${@:2}") || return
+  while read -r commit subject; do
+    echo "$commit"
+    if [[ $subject == Merge*branch\ \'"$branch"\'* || $subject == Merge*branch\ \'"$remote/$branch"\'* ]] &&
+      git diff --quiet "$commit^2" "$commit" -- "${@:2}" 2> /dev/null; then
+      pushed_commits "$commit^2" "${@:2}"
+      return
+    fi
+  done <<< "$log"
+}
+
+# Nothing if the commit lacks the file.
+value_at() { { git show "$1:$2" 2> /dev/null || true; } | yaml_scan - "$3" "$4" | sed -n 1p; } # COMMIT FILE KEY PATTERN

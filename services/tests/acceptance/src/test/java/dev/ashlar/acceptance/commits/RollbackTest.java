@@ -1,0 +1,128 @@
+package dev.ashlar.acceptance.commits;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The version to which {@code make rollback} returns when people also commit tags by hand. */
+class RollbackTest {
+    private static final String VERSION = "gitops/overlays/rolling/store/version.yaml";
+    private static final String ROLLBACK = "bin/rollout rollback";
+
+    private Installation user;
+
+    @BeforeEach
+    void installation(@TempDir Path directory) throws Exception {
+        user = Installation.create(directory);
+    }
+
+    @Test
+    void returnsToThePreviousVersionWhoeverCommittedIt() throws Exception {
+        user.run("bin/rollout release 1.0");
+        push("1.1", "1.2", "bad");
+        rollsBackTo("1.2");
+
+        push("worse");
+        user.append(VERSION, "# no new version\n");
+        user.push();
+        rollsBackTo("1.2");
+
+        assertThat(rollsBackTo("1.2")).contains("rolled back already");
+    }
+
+    @Test
+    void skipsAVersionThatWasRolledBackUntilItIsReleasedAgain() throws Exception {
+        push("1.0", "2.0");
+        rollsBackTo("1.0");
+        push("2.0");
+        rollsBackTo("1.0");
+
+        push("2.0", "2.1");
+        assertThat(rollsBackTo("1.0")).contains("skipping ashlar/store:2.0");
+
+        user.run("bin/rollout release 2.0");
+        push("3.0");
+        rollsBackTo("2.0");
+    }
+
+    @Test
+    void doesNotUndoARevert() throws Exception {
+        push("1.0", "bad");
+        user.run("git revert --no-edit HEAD && git push -q origin main");
+
+        assertThat(user.refused(ROLLBACK)).contains("an earlier version", "make release VERSION=");
+    }
+
+    @Test
+    void undoesAReleaseOfAnEarlierVersion() throws Exception {
+        push("1.0", "2.0");
+        user.run("bin/rollout release 1.0");
+
+        rollsBackTo("2.0");
+    }
+
+    @Test
+    void neverGivesAllPodsAVersionThatOnlyACanaryHad() throws Exception {
+        push("1.0");
+        user.run("bin/rollout switch partitioned && bin/rollout release 2.0");
+        push("2.1");
+        rollsBackTo("1.0");
+
+        user.run("bin/rollout release 3.0");
+        push("1.0");
+        rollsBackTo("1.0");
+    }
+
+    @Test
+    void ignoresTheDraftsOfAMergedBranch() throws Exception {
+        push("1.0");
+        user.git("checkout", "-q", "-b", "update");
+        commit("typo", "2.0");
+        user.run("git checkout -q main && git merge -q --no-ff --no-edit update && git push -q origin main");
+
+        rollsBackTo("1.0");
+    }
+
+    @Test
+    void findsTheVersionsBehindTheMergeOfAPull() throws Exception {
+        push("1.0", "1.1", "bad");
+        user.run("git reset -q --hard HEAD~2 && git commit -q --allow-empty -m Mine");
+        user.run("git pull -q --no-rebase --no-edit origin main && git push -q origin main");
+
+        rollsBackTo("1.1");
+    }
+
+    @Test
+    void theTagOfTheExampleIsNoPreviousVersion() throws Exception {
+        user.replace("gitops/parameters/parameters.yaml", "git.example/you", "git.example/shop");
+        push("1.0");
+
+        assertThat(user.refused(ROLLBACK)).contains("no release of store", "git revert");
+    }
+
+    private String rollsBackTo(String tag) throws Exception {
+        String said = user.run(ROLLBACK);
+        assertThat(user.git("show", "origin/main:" + VERSION)).endsWith("ashlar/store:" + tag);
+        assertThat(user.git("show", "origin/main:gitops/environments/partitioned/store/rollout.yaml"))
+                .contains("partition: 0");
+        return said;
+    }
+
+    private void push(String... tags) throws Exception {
+        commit(tags);
+        user.git("push", "-q", "origin", "main");
+    }
+
+    private void commit(String... tags) throws Exception {
+        Path file = user.file(VERSION);
+        for (String tag : tags) {
+            Files.writeString(file, Files.readString(file).replaceAll("ashlar/store:.*", "ashlar/store:" + tag));
+            user.git("commit", "-q", "-a", "-m", "Update to " + tag);
+        }
+    }
+}
