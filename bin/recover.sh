@@ -32,7 +32,7 @@ recover() { # TIME [TIMELINE]
   else
     request_recovery "$at" "$timeline" "$image"
   fi
-  again="$make recover AT=$at${timeline:+ TIMELINE=$timeline} again waits on"
+  again="$make recover AT=$at${timeline:+ TIMELINE=$timeline} again, which only waits"
   await_recovery
 }
 

@@ -11,6 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static dev.ashlar.acceptance.commits.Programs.ROOT;
 import static dev.ashlar.acceptance.commits.Programs.ok;
@@ -23,7 +25,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("release")
 class ForkMergeTest {
     private static final String OLD_RELEASE = "2d789bd5";
-    private static final String LAST_RELEASE = "a94f0ffe";
     private static final String CURRENT = "gitops/overlays/current";
     private static final String STORE = CURRENT + "/store";
 
@@ -55,9 +56,10 @@ class ForkMergeTest {
         fork.push();
     }
 
-    @Test
-    void forkOfTheLastReleaseGoesOnWithItsCanary() throws Exception {
-        forkAt(LAST_RELEASE);
+    @ParameterizedTest
+    @ValueSource(strings = {"a94f0ffe", "d01e7e21"}) // 0.2.0 and 0.3.0
+    void forkOfALaterReleaseGoesOnWithItsCanary(String release) throws Exception {
+        forkAt(release);
         fork.run("bin/rollout switch partitioned && bin/rollout scale 5 && bin/rollout release 1.4.0");
 
         mergeChangesNothingIn(CURRENT);

@@ -24,15 +24,15 @@ import dev.ashlar.launch.Programs;
 import static dev.ashlar.acceptance.release.MixedCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The disk of a store of the last release that runs out of memory on a committed deletion, at every start. */
-@Tag("release")
+/** The disk of a store of release 0.2.0 that runs out of memory on a committed deletion, at every start. */
+@Tag("old-release")
 class CrashLoopTest {
     private static final int KEYS = 50_000;
     private static final int KEYS_PER_TXN = 125;
     private static final String RANGE =
             "\"key\":\"%s\",\"range_end\":\"%s\"".formatted(base64("long/"), base64("long0"));
 
-    private static final Settings LAST_RELEASE = new Settings() {
+    private static final Settings OLD_RELEASE = new Settings() {
         @Override
         public void apply(String name, Map<String, String> environment) {
             Settings.ETCD.apply(name, environment);
@@ -40,19 +40,19 @@ class CrashLoopTest {
 
         @Override
         public Programs build() {
-            return Release.LAST.services();
+            return Release.V0_2.services();
         }
     };
 
     @Test
     void thisVersionOpensItWithTheSameHeap() throws IOException {
-        try (LocalCluster cluster = LocalCluster.start("crash-loop", new ClusterSize(1, 1, 1), LAST_RELEASE)) {
+        try (LocalCluster cluster = LocalCluster.start("crash-loop", new ClusterSize(1, 1, 1), OLD_RELEASE)) {
             ServerProcess store = cluster.stores().getFirst();
             eventually("the first put", () -> call(store, "kv/put", keyOf("kept")));
             fill(store);
             deleteUntilTheCrash(cluster, store);
             // Closing the cluster checks the logs for errors, and only this version's must be free of them.
-            Files.move(store.log(), store.log().resolveSibling("last-release.log"));
+            Files.move(store.log(), store.log().resolveSibling("old-release.log"));
 
             store.startFrom(Programs.find());
 

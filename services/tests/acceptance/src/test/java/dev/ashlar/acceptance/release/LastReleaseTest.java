@@ -66,11 +66,21 @@ class LastReleaseTest {
     @TempDir
     Path directory;
 
-    /** Both versions write the newest data format, so the same log must give them the same rows. */
     @Test
     @Tag("release")
     void upgradeAndRollbackKeepServing() throws Exception {
-        upgradeAndRollBack(Release.LAST, Checksums.LOGGED, cluster -> {
+        upgradeWithinTheFormat(Release.LAST);
+    }
+
+    @Test
+    @Tag("old-release")
+    void upgradeThatSkipsAReleaseAndRollbackKeepServing() throws Exception {
+        upgradeWithinTheFormat(Release.V0_2);
+    }
+
+    /** Both versions write the newest data format, so the same log must give them the same rows. */
+    private void upgradeWithinTheFormat(Release release) throws Exception {
+        upgradeAndRollBack(release, Checksums.LOGGED, cluster -> {
             Checksums.checkNext(cluster);
             cluster.await("the newest data format on all stores", () -> cluster.stores().stream()
                     .allMatch(store -> hasNewestFormat(cluster, store)));
@@ -81,7 +91,7 @@ class LastReleaseTest {
     @Test
     @Tag("old-release")
     void upgradeFromAnOlderFormatAndRollbackKeepServing() throws Exception {
-        upgradeAndRollBack(Release.OLD, Settings.DEFAULT, _ -> {});
+        upgradeAndRollBack(Release.V0_1, Settings.DEFAULT, _ -> {});
     }
 
     private static boolean hasNewestFormat(LocalCluster cluster, ServerProcess store) {

@@ -96,7 +96,7 @@ class MigrationUnderFaultsTest {
 
             @Override
             public Programs build() {
-                return Release.OLD.services();
+                return Release.V0_1.services();
             }
         };
     }

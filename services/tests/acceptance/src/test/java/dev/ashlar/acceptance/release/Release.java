@@ -14,11 +14,14 @@ import dev.ashlar.launch.Programs;
  * @param cliModule the folder of its command line within the build
  */
 record Release(String version, String variable, String suite, String cliModule) {
+    /** Commit d01e7e21, with data format 4. */
+    static final Release LAST = new Release("0.3.0", "ASHLAR_LAST_RELEASE", "release", "services/tools/cli");
+
     /** Commit a94f0ffe, with data format 4. */
-    static final Release LAST = new Release("0.2.0", "ASHLAR_LAST_RELEASE", "release", "services/tools/cli");
+    static final Release V0_2 = new Release("0.2.0", "ASHLAR_RELEASE_0_2", "old-release", "services/tools/cli");
 
     /** Commit 2d789bd5, with data format 3. */
-    static final Release OLD = new Release("0.1.0", "ASHLAR_OLD_RELEASE", "old-release", "services/cli");
+    static final Release V0_1 = new Release("0.1.0", "ASHLAR_OLD_RELEASE", "old-release", "services/cli");
 
     /** Its store and its coordinator. */
     Programs services() {

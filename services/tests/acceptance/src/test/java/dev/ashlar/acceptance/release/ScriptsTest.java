@@ -18,10 +18,9 @@ import dev.ashlar.acceptance.commits.Programs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Scripts that were written for the last release have the same exit codes and effects with this build's programs. Each
+ * Scripts that were written for a release have the same exit codes and effects with this build's programs. Each
  * line has its expected exit code and a shell command. Standard output is compared, so some lines only print an effect.
  */
-@Tag("release")
 class ScriptsTest {
     /** Leaves the cluster empty. Revisions and times differ between two runs, so no line prints them. */
     private static final String COMMAND_LINE = """
@@ -75,10 +74,29 @@ class ScriptsTest {
     Path directory;
 
     @Test
+    @Tag("release")
     void commandLinesHaveTheSameEffects() throws Exception {
+        compareCommandLines(Release.LAST);
+    }
+
+    @Test
+    @Tag("release")
+    void tokenCommandsHaveTheSameEffects() throws Exception {
+        compare(Release.LAST, TOKENS, Map.of());
+    }
+
+    @Test
+    @Tag("old-release")
+    void scriptsOfAnOlderReleaseHaveTheSameEffects() throws Exception {
+        compareCommandLines(Release.V0_2);
+        compare(Release.V0_2, TOKENS, Map.of());
+    }
+
+    private void compareCommandLines(Release release) throws Exception {
         // A restore needs a cluster without other keys.
         try (LocalCluster cluster = LocalCluster.start("scripts", new ClusterSize(1, 1, 1))) {
             compare(
+                    release,
                     COMMAND_LINE,
                     Map.of(
                             "ASHLAR_ENDPOINT",
@@ -88,13 +106,8 @@ class ScriptsTest {
         }
     }
 
-    @Test
-    void tokenCommandsHaveTheSameEffects() throws Exception {
-        compare(TOKENS, Map.of());
-    }
-
-    private void compare(String script, Map<String, String> environment) throws Exception {
-        List<String> released = run(script, Release.LAST.home(), environment);
+    private void compare(Release release, String script, Map<String, String> environment) throws Exception {
+        List<String> released = run(script, release.home(), environment);
 
         assertThat(run(script, LocalCluster.home(), environment)).containsExactlyElementsOf(released);
     }
