@@ -104,6 +104,48 @@ class CiTest {
     }
 
     @Test
+    void aCloneRunsWhatItCanAndListsTheRest() throws Exception {
+        Ended ended = script(inAClone(".ci/run"));
+
+        assertThat(ended.code()).as(ended.text()).isZero();
+        assertThat(ended.text()).contains("ran test SUITE=release", "ran test SUITE=faults").doesNotContain("ran demo");
+        assertThat(ended.text().lines().toList().getLast()).contains("make demo", "needs the test cluster");
+    }
+
+    @Test
+    void aCloneReportsAPartWithASkipAsIncomplete() throws Exception {
+        Ended ended = script(inAClone(".ci/long k8s-faults jvm"));
+
+        assertThat(ended.code()).as(ended.text()).isZero();
+        assertThat(ended.text()).containsPattern("k8s-faults +incomplete.*\\njvm +passed.*\\n\\nSkipped");
+    }
+
+    @Test
+    void aCloneListsSkippedTestsAndStillFailsOnAFailure() throws Exception {
+        Ended ended = run("allow_skips; step skip 1; step false");
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).containsSubsequence("FAILED in: false", "Skipped", "1 of the tests in OneTest");
+    }
+
+    @Test
+    void toolsThatAreNamedMustExist() throws Exception {
+        Ended ended = script(inAClone("TEST_TOOLS=nowhere .ci/run"));
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.text()).contains("no test tools in nowhere").doesNotContain("ran test");
+    }
+
+    /** The real scripts with a GraalVM but no outside tools. Nothing is installed, and make only prints its goals. */
+    private static String inAClone(String command) {
+        return """
+                mkdir clone && mv .ci bin services clone && cd clone && cp '%s/.ci/parts' .ci
+                echo 'install_programs() { :; }; make() { echo "ran $*"; }' >> .ci/common
+                unset TEST_TOOLS; GRAALVM_HOME=graalvm %s
+                """.formatted(ROOT, command);
+    }
+
+    @Test
     void aSkippedTestFailsTheRun() throws Exception {
         Ended ended = run("skip 1");
 

@@ -1,4 +1,3 @@
-// More workloads for the part `neighbour` of .ci/long, whose benchmark compiles this file with its own.
 package main
 
 import (
@@ -9,21 +8,14 @@ import (
 	"net/netip"
 	"strings"
 
-	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	etcd "go.etcd.io/etcd/client/v3"
 )
 
 // In `ashlar dev`, the port of the HTTP API is this far above that of etcd's API.
 const httpPortDistance = 8080 - 2379
 
-func init() {
-	workloads = append(workloads,
-		workload{"http", "32 clients write 1,024 keys by /v1/batch and delete their prefix; on etcd, by gRPC", batchesAndDeletions},
-		workload{"resume", "2,000 watches at each server resume from before 20,000 changes, while 4 clients write", resumingWatches})
-}
-
 func batchesAndDeletions(n *neighbour) {
-	members := insist(func(ctx context.Context) (*etcd.MemberListResponse, error) { return n.servers[0].MemberList(ctx) })
+	members := retry(func(ctx context.Context) (*etcd.MemberListResponse, error) { return n.servers[0].MemberList(ctx) })
 	writeAndDelete := byGRPC
 	if strings.HasPrefix(members.Members[0].Name, "store-") {
 		writeAndDelete = byHTTP
@@ -67,15 +59,4 @@ func sendHTTP(ctx context.Context, method, url, body string) error {
 		return fmt.Errorf("%s: %s", method, response.Status)
 	}
 	return err
-}
-
-func resumingWatches(n *neighbour) {
-	n.fill("heavy/old/", 20_000)
-	n.begin()
-	for _, c := range n.servers {
-		go watch(c, 2_000, func(i int) *pb.WatchCreateRequest {
-			return &pb.WatchCreateRequest{Key: []byte(key("heavy/old/", 10*i)), StartRevision: int64(2 + i%100)}
-		})
-	}
-	n.repeat(4, 100_000, putMany)
 }

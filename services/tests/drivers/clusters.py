@@ -1,0 +1,270 @@
+"""Clusters of Ashlar and of etcd on 127.0.0.1, and the Go clients, for the drivers in this folder."""
+
+import argparse
+import contextlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import time
+import urllib.request
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Iterator, Sequence
+from http.client import HTTPException
+from pathlib import Path
+from typing import Any, TypeVar
+
+ROOT = Path(__file__).resolve().parents[3]
+BENCHMARK_CLIENTS = ROOT / "services/tools/benchmarks/src/main/go"
+SETTLE_S = 14  # a new cluster may move its leader once
+WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+
+T = TypeVar("T")
+
+
+def parse_options(parser: argparse.ArgumentParser, offset: int) -> argparse.Namespace:
+    """Adds the options of all drivers. From here on, SIGTERM stops the servers as Ctrl-C does."""
+    parser.add_argument("--ashlar", default=str(ROOT / "bin/ashlar"), help="the command of a build or of the archive")
+    parser.add_argument("--native", action="store_true", help="use the native executables of the build")
+    parser.add_argument("--etcd", default=os.environ.get("ETCD") or shutil.which("etcd"), help="default: ETCD, or PATH")
+    parser.add_argument("--only", choices=["ashlar", "etcd"], help="run on this system alone")
+    parser.add_argument("--offset", type=int, default=offset, help="port offset of `ashlar dev`")
+    parser.add_argument("--etcd-port", type=int, default=20000 + offset, help="first of six ports for etcd")
+    options = parser.parse_intermixed_args()
+    if options.only == "etcd" and not options.etcd:
+        parser.error("no etcd: set ETCD to its path, or put it on the PATH")
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    return options
+
+
+def systems(options: argparse.Namespace) -> list[str]:
+    """The systems to compare."""
+    if options.only:
+        return [options.only]
+    if not options.etcd:
+        print("No etcd to compare with: set ETCD to its path, or put it on the PATH.", file=sys.stderr)
+        return ["ashlar"]
+    return ["ashlar", "etcd"]
+
+
+def build_go(package: Path, folder: Path) -> str:
+    if not shutil.which("go"):
+        sys.exit("This driver needs Go for its client: put go on the PATH.")
+    program = str(folder / package.name)
+    subprocess.run(["go", "build", "-buildvcs=false", "-o", program, "."], cwd=package, check=True)
+    return program
+
+
+@contextlib.contextmanager
+def client_process(command: Sequence[str]) -> Iterator["subprocess.Popen[str]"]:
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def fetch(url: str, method: str = "GET", body: bytes | None = None) -> str:
+    request = urllib.request.Request(url, body, {"Content-Type": "application/json"} if body else {}, method=method)
+    with WITHOUT_PROXY.open(request, timeout=10) as response:
+        return str(response.read().decode())
+
+
+def post(url: str, **fields: object) -> Any:
+    return json.loads(fetch(url, "POST", json.dumps(fields).encode()))
+
+
+def until(what: str, condition: Callable[[], T], seconds: int = 240) -> T:
+    """Returns the first true result. A failed request or an incomplete response counts as false."""
+    deadline, reason = time.monotonic() + seconds, ""
+    while time.monotonic() < deadline:
+        try:
+            if result := condition():
+                return result
+        except (OSError, HTTPException, LookupError, ValueError) as error:
+            reason = f" ({error!r})"
+        time.sleep(0.1)
+    raise TimeoutError(f"waited {seconds} s for {what}{reason}")
+
+
+def process_stat(pid: int) -> list[str]:
+    """The fields of /proc/PID/stat from the state on."""
+    return Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
+
+
+class Cluster(ABC):
+    """Servers of etcd's API, numbered from 0. Their data is in `folder/data`, and their logs are below `folder`."""
+
+    def __init__(self, folder: Path, first_port: int, size: int) -> None:
+        folder.mkdir(parents=True, exist_ok=True)
+        self.folder = folder
+        self.data = folder / "data"
+        self.servers = range(size)
+        self.endpoints = [f"127.0.0.1:{first_port + i}" for i in self.servers]
+
+    @contextlib.contextmanager
+    def running(self) -> Iterator[None]:
+        try:
+            self.start()
+            yield
+        finally:
+            self.stop()
+
+    def call(self, server: int, path: str, **fields: object) -> Any:
+        return post(f"http://{self.endpoints[server]}/v3/{path}", **fields)
+
+    def is_healthy(self) -> bool:
+        return all(self.call(server, "kv/range", key="eA==") for server in self.servers)
+
+    def await_healthy(self) -> None:
+        until("a linearizable read at every server", self.is_healthy, 600)
+
+    def pids(self) -> list[int]:
+        """All processes of the cluster."""
+        return [self.pid(server) for server in self.servers]
+
+    @abstractmethod
+    def start(self) -> None:
+        """Returns when the cluster is healthy."""
+
+    @abstractmethod
+    def stop(self) -> None: ...
+
+    @abstractmethod
+    def pid(self, server: int) -> int: ...
+
+    @abstractmethod
+    def restart(self, server: int) -> None:
+        """Starts a server again after a signal has ended it."""
+
+    @abstractmethod
+    def wipe(self, server: int) -> None:
+        """Deletes the data of a server that has ended."""
+
+    @abstractmethod
+    def roles(self) -> tuple[int, list[int]]:
+        """The leader and the followers."""
+
+    @abstractmethod
+    def transfer(self, leader: int, to: int) -> None: ...
+
+
+class Ashlar(Cluster):
+    """The cluster of `ashlar dev`."""
+
+    def __init__(self, options: argparse.Namespace, folder: Path, stores: int = 3, coordinators: int = 3) -> None:
+        super().__init__(folder, 2379 + options.offset, stores)
+        self.urls = [f"http://127.0.0.1:{8080 + options.offset + i}" for i in self.servers]
+        self.metrics_urls = [f"http://127.0.0.1:{9000 + options.offset + i}/q/metrics" for i in self.servers]
+        self.coordinator_url = f"http://127.0.0.1:{8180 + options.offset}"
+        self.coordinators = range(coordinators)
+        self.command = [options.ashlar, "dev", "--etcd", "--port-offset", str(options.offset), "--data", str(self.data)]
+        self.command += ["--stores", str(stores), "--coordinators", str(coordinators)]
+        self.command += ["--native"] if options.native else []
+        self.dev: subprocess.Popen[bytes] | None = None
+
+    def start(self) -> None:
+        log = self.folder / "dev.log"
+        with log.open("w") as output:
+            dev = self.dev = subprocess.Popen(self.command, stdout=output, stderr=subprocess.STDOUT)
+        until("the start of `ashlar dev`", lambda: dev.poll() is not None or "Ready after" in log.read_text(), 600)
+        if dev.poll() is not None:
+            sys.exit("`ashlar dev` has ended:\n" + log.read_text())
+        self.await_healthy()
+
+    def stop(self) -> None:
+        if self.dev:
+            self.dev.terminate()
+            self.dev.wait(120)
+
+    def pid_of(self, name: str) -> int:
+        return int((self.data / f"run/{name}.pid").read_text().split()[0])
+
+    def pid(self, server: int) -> int:
+        return self.pid_of(f"store-{server}")
+
+    def pids(self) -> list[int]:
+        return super().pids() + [self.pid_of(f"coordinator-{i}") for i in self.coordinators]
+
+    def restart(self, server: int) -> None:
+        """`ashlar dev` restarts the store by itself."""
+
+    def wipe(self, server: int) -> None:
+        shutil.rmtree(self.data / f"store-{server}")
+
+    def shard(self) -> Any:
+        return json.loads(fetch(self.coordinator_url + "/v1/cluster"))["shards"][0]
+
+    def roles(self) -> tuple[int, list[int]]:
+        shard = self.shard()
+        stores = {each["replica"]: int(each["store"].split(".")[0].removeprefix("store-")) for each in shard["replicas"]}
+        return stores.pop(shard["leader_replica"]), list(stores.values())
+
+    def is_healthy(self) -> bool:
+        kinds = [replica["kind"].lower() for replica in self.shard()["replicas"]]
+        return kinds == ["voter"] * 3 and super().is_healthy()
+
+    def order(self, path: str, **fields: object) -> None:
+        until(path, lambda: post(f"{self.coordinator_url}/v1/{path}", **fields), 60)
+
+    def transfer(self, leader: int, to: int) -> None:
+        self.order("shards/0/transfer", to=f"store-{to}")
+
+
+class Etcd(Cluster):
+    """Three members of a stock etcd."""
+
+    def __init__(self, options: argparse.Namespace, folder: Path, *flags: str) -> None:
+        super().__init__(folder, options.etcd_port, 3)
+        self.peers = [f"http://127.0.0.1:{options.etcd_port + 3 + i}" for i in self.servers]
+        self.initial_cluster = ",".join(f"m{i}={url}" for i, url in enumerate(self.peers))
+        self.command = [options.etcd, f"--initial-cluster={self.initial_cluster}", f"--quota-backend-bytes={64 << 30}"]
+        self.command += ["--log-level=error", *flags]
+        self.members: dict[int, subprocess.Popen[bytes]] = {}
+
+    def start_member(self, server: int, state: str) -> None:
+        url, peer = "http://" + self.endpoints[server], self.peers[server]
+        flags = [f"--name=m{server}", f"--data-dir={self.data}/m{server}", f"--initial-cluster-state={state}"]
+        flags += [f"--listen-client-urls={url}", f"--advertise-client-urls={url}"]
+        flags += [f"--listen-peer-urls={peer}", f"--initial-advertise-peer-urls={peer}"]
+        with (self.folder / f"m{server}.log").open("a") as log:
+            self.members[server] = subprocess.Popen(self.command + flags, stdout=log, stderr=subprocess.STDOUT)
+
+    def start(self) -> None:
+        for server in self.servers:
+            self.start_member(server, "new")
+        self.await_healthy()
+
+    def stop(self) -> None:
+        for member in self.members.values():
+            member.kill()
+            member.wait()
+
+    def pid(self, server: int) -> int:
+        return self.members[server].pid
+
+    def restart(self, server: int) -> None:
+        self.members[server].wait(120)
+        self.start_member(server, "existing")
+
+    def wipe(self, server: int) -> None:
+        shutil.rmtree(self.data / f"m{server}")
+        other, urls = (server + 1) % 3, [self.peers[server]]
+
+        def ids() -> list[str]:
+            return [each["ID"] for each in self.call(other, "cluster/member/list")["members"] if each["peerURLs"] == urls]
+
+        until("the removal", lambda: not ids() or not self.call(other, "cluster/member/remove", ID=ids()[0]))
+        until("the new member", lambda: ids() or self.call(other, "cluster/member/add", peerURLs=urls))
+
+    def member_id(self, server: int) -> Any:
+        return self.call(server, "maintenance/status")["header"]["member_id"]
+
+    def roles(self) -> tuple[int, list[int]]:
+        leader = [self.member_id(i) for i in self.servers].index(self.call(0, "maintenance/status")["leader"])
+        return leader, [i for i in self.servers if i != leader]
+
+    def transfer(self, leader: int, to: int) -> None:
+        self.call(leader, "maintenance/transfer-leadership", targetID=self.member_id(to))

@@ -1,0 +1,173 @@
+#!/usr/bin/env python3
+"""How long clients wait when something fails, on three stores and on three members of etcd.
+
+Prints a table, and then the same figures as JSON. Fails if a cluster does not serve again, or if a restored value
+differs. Times are only reported.
+"""
+
+import argparse
+import json
+import os
+import shlex
+import shutil
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import clusters
+from clusters import Ashlar, Etcd
+
+PARTS = ["quiet", "failover", "recovery"]
+TIMEOUT_S = 7200  # of a load, a backup or a restore
+
+Figures = Iterator[tuple[str, float]]
+
+
+def timed(action: Callable[[], object]) -> float:
+    began = time.monotonic()
+    action()
+    return time.monotonic() - began
+
+
+@dataclass
+class Outage:
+    """The measurements on one cluster. Each of PARTS is a method."""
+
+    cluster: Ashlar | Etcd
+    program: str
+    options: argparse.Namespace
+
+    def quiet(self) -> Figures:
+        before = self.cpu_seconds()
+        time.sleep(15)
+        idle = self.cpu_seconds()
+        yield "idle: CPU, % of a core", 100 * (idle - before) / 15
+        pages = sum(int(clusters.process_stat(pid)[21]) for pid in self.cluster.pids())
+        yield "idle: resident memory, MiB", pages * os.sysconf("SC_PAGE_SIZE") / 2**20
+        seen = self.probed(lambda: time.sleep(14))
+        yield "100 puts a second: CPU, % of a core", 100 * (self.cpu_seconds() - idle) / 15
+        yield "100 puts a second: p50, ms", seen["p50"]
+        yield "100 puts a second: p99, ms", seen["p99"]
+
+    def failover(self) -> Figures:
+        for fault, sent in ("killed", signal.SIGKILL), ("frozen", signal.SIGSTOP), ("stopped", signal.SIGTERM):
+            rounds = [self.signal_leader(sent) for _ in range(self.options.rounds)]
+            print(fault, rounds, file=sys.stderr)
+            yield f"leader {fault}: no write for, ms", statistics.median(each["pause"] for each in rounds)
+            yield f"leader {fault}: failed writes", statistics.median(each["failed"] for each in rounds)
+
+    def recovery(self) -> Figures:
+        keys, file = str(self.options.mib * 512), self.cluster.folder / "backup"
+        yield "load, s", timed(lambda: self.run("fill", "-keys", keys))
+        time.sleep(20)
+        yield "before the backup: p99, ms", self.probed(lambda: time.sleep(10))["p99"]
+        seen = self.probed(lambda: self.backup(str(file)))
+        yield "backup, s", seen["seconds"]
+        yield "during the backup: p99, ms", seen["p99"]
+        yield "backup, MiB", file.stat().st_size / 2**20
+        self.cluster.stop()
+        shutil.rmtree(self.cluster.data)
+        yield "from empty disks to three serving replicas, s", timed(lambda: self.restore(str(file)))
+        yield "read and compare every value, s", timed(lambda: self.run("check", "-keys", keys))
+        file.unlink()
+
+    def signal_leader(self, sent: signal.Signals) -> Any:
+        leader = int(self.run("leader"))
+        pid = self.cluster.pid(leader)
+
+        def fault() -> None:
+            os.kill(pid, sent)
+            time.sleep(5)
+
+        try:
+            seen = self.probed(fault, without=leader)
+        finally:
+            if sent == signal.SIGSTOP:
+                os.kill(pid, signal.SIGCONT)
+        if sent != signal.SIGSTOP:
+            self.cluster.restart(leader)
+        self.cluster.await_healthy()
+        time.sleep(5)
+        return seen
+
+    def backup(self, file: str) -> None:
+        if isinstance(self.cluster, Ashlar):
+            self.ashlar("-e", self.cluster.urls[0], "backup", *shlex.split(self.options.backup_args), file)
+        else:
+            command = [self.options.etcd + "ctl", "--endpoints", self.cluster.endpoints[0], "snapshot", "save", file]
+            subprocess.run(command, check=True, stdout=sys.stderr, timeout=TIMEOUT_S)
+
+    def restore(self, file: str) -> None:
+        cluster = self.cluster
+        if isinstance(cluster, Ashlar):
+            cluster.start()
+            self.ashlar("-e", cluster.urls[0], "restore", file)
+            cluster.await_healthy()
+            return
+        members = [[f"m{i}", f"{cluster.data}/m{i}", cluster.peers[i], cluster.initial_cluster] for i in cluster.servers]
+        restores = [subprocess.Popen(self.client("restore", [file, *member])) for member in members]
+        if [restore for restore in restores if restore.wait(TIMEOUT_S)]:
+            sys.exit("The restore of etcd has failed.")
+        cluster.start()
+
+    def ashlar(self, *arguments: str) -> None:
+        command = [self.options.cli or self.options.ashlar, *arguments]
+        subprocess.run(command, check=True, stdout=sys.stderr, timeout=TIMEOUT_S)
+
+    def client(self, mode: str, arguments: Sequence[str] = (), without: int = -1) -> list[str]:
+        endpoints = [endpoint for i, endpoint in enumerate(self.cluster.endpoints) if i != without]
+        return [self.program, "-mode", mode, "-eps", ",".join(endpoints), *arguments]
+
+    def run(self, mode: str, *arguments: str) -> str:
+        return subprocess.check_output(self.client(mode, arguments), text=True, timeout=TIMEOUT_S)
+
+    def probed(self, action: Callable[[], object], without: int = -1) -> Any:
+        """What a client with 100 puts a second sees, from one second before the action until its end."""
+        with clusters.client_process(self.client("probe", without=without)) as probe:
+            time.sleep(1)
+            seconds = timed(action)
+            return json.loads(probe.communicate(timeout=60)[0]) | {"seconds": seconds}
+
+    def cpu_seconds(self) -> float:
+        ticks = sum(int(field) for pid in self.cluster.pids() for field in clusters.process_stat(pid)[11:13])
+        return ticks / os.sysconf("SC_CLK_TCK")
+
+
+def main(work: Path) -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("parts", nargs="*", help="default: " + " ".join(PARTS))
+    parser.add_argument("--cli", help="another program for backup and restore, such as the native command line")
+    parser.add_argument("--mib", type=int, default=1024, help="size of the values in the part recovery")
+    parser.add_argument("--rounds", type=int, default=3, help="of each fault; the median counts")
+    parser.add_argument("--backup-args", default="", help="further options of `ashlar backup`")
+    options = clusters.parse_options(parser, offset=8500)
+    if not set(options.parts) <= set(PARTS):
+        parser.error("the parts are: " + " ".join(PARTS))
+    program = clusters.build_go(clusters.BENCHMARK_CLIENTS / "outage", work)
+
+    figures: dict[str, dict[str, float]] = {}
+    for system in clusters.systems(options):
+        cluster = Ashlar(options, work / system) if system == "ashlar" else Etcd(options, work / system)
+        with cluster.running():
+            time.sleep(clusters.SETTLE_S)
+            for part in options.parts or PARTS:
+                for name, figure in getattr(Outage(cluster, program, options), part)():
+                    figures.setdefault(name, {})[system] = round(figure, 1)
+                    print(f"{system}: {name}: {figure:.1f}", file=sys.stderr, flush=True)
+        shutil.rmtree(cluster.folder)
+    print(f"{'':48}{'Ashlar':>9}{'etcd':>9}")
+    for name, row in figures.items():
+        print(f"{name:48}{row.get('ashlar', '-'):>9}{row.get('etcd', '-'):>9}")
+    print(json.dumps(figures))
+
+
+if __name__ == "__main__":
+    with tempfile.TemporaryDirectory(prefix="outage-") as folder:
+        main(Path(folder))
