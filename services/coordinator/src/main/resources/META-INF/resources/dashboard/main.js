@@ -63,7 +63,8 @@ addEventListener('hashchange', async () => {
     setUnsaved(false);
   }
   shown = location.hash;
-  byId('main').focus();
+  byId('main').focus({ preventScroll: true });
+  scrollTo(0, 0);
   show();
 });
 

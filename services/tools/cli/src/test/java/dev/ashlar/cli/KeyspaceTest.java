@@ -60,6 +60,15 @@ class KeyspaceTest {
     }
 
     @Test
+    void aRetentionIsRefusedWithTheSettingThatHasIt() {
+        Ran ran = ashlar("keyspace", "create", "team-a", "--retention", "1h");
+
+        assertThat(ran.exit()).isEqualTo(ExitCode.USAGE.number());
+        assertThat(ran.err()).contains("RETENTION=1h", "ASHLAR_RETENTION_DIR");
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
     void aNameThatNoKeyspaceCanHaveSendsNothing() {
         for (String name : List.of("", "..", "Team", "a/../..")) {
             assertThat(ashlar("-k", name, "put", "a", "1").exit()).as(name).isEqualTo(ExitCode.USAGE.number());

@@ -49,6 +49,35 @@ class DashboardTest extends Dashboard {
     }
 
     @Test
+    void tablesKeepWordsWholeOnALaptop() throws Exception {
+        browser.load(page);
+        changeCluster("view.stores.forEach(store => store.version = '0.4.0-' + 'f'.repeat(40))");
+        browser.awaitText("ffffffff");
+
+        picture("cluster-laptop", 1000, false);
+
+        assertThat(strings("""
+                [...document.querySelectorAll('.cards th')].flatMap(head =>
+                  [...head.textContent.matchAll(/[a-z]+/gi)].filter(word => {
+                    const range = new Range();
+                    range.setStart(head.firstChild, word.index);
+                    range.setEnd(head.firstChild, word.index + word[0].length);
+                    return range.getClientRects().length > 1;
+                  }).map(word => word[0]))""")).as("split words").isEmpty();
+    }
+
+    @Test
+    void theMenuStaysInViewAfterAChangeOfThePage() {
+        browser.load(page + "#/events");
+        browser.awaitText("Reason");
+
+        browser.eval("document.getElementById('main').style.minHeight = '300vh'; location.hash = '#/cluster'");
+        browser.awaitTrue("document.querySelectorAll('.leads').length > 0");
+
+        assertThat(browser.eval("scrollY").asInt()).isZero();
+    }
+
+    @Test
     void locksThatAreHeldAreListedByPrefix() throws Exception {
         post("/v1/locks/job/1", "{\"owner\":\"worker-1\",\"ttl\":\"1h\"}", "application/json");
         post("/v1/locks/other", "{\"owner\":\"worker-2\",\"ttl\":\"1h\"}", "application/json");
