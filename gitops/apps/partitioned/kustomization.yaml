@@ -1,4 +1,5 @@
-# For installations whose parameters.yaml names this environment: docs/operations/upgrade.md says how to go over to `current`.
+# Legacy: edit gitops/apps/current instead. For installations whose parameters.yaml names this environment;
+# docs/operations/upgrade-from-0.1.md says how to switch to `current`.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

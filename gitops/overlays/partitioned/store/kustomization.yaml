@@ -1,3 +1,4 @@
+# Legacy: edit gitops/overlays/rolling/store/kustomization.yaml, unless you ran `partitioned` with 0.1.0.
 # Production shape: one pod of each zone, a roll-out that stops where rollout.yaml says, a backup every night.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,4 +1,4 @@
-# The one place that says which version runs.
+# Legacy: edit gitops/overlays/rolling/store/version.yaml, unless you ran `partitioned` with 0.1.0.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -1,3 +1,4 @@
+# Legacy: edit gitops/environments/recovery/store/kustomization.yaml, unless you ran `partitioned` with 0.1.0.
 # The production shape, and a Job that fills it from the newest backup once it is there, empty: docs/operations/backup.md has the steps.
 # Version and number of pods are those of `partitioned`, so that going back there restarts nothing.
 apiVersion: kustomize.config.k8s.io/v1beta1

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC1091,SC2015,SC2154 # sourced by ../run
 # A cluster of the first release (its manifests, images and settings of Argo CD) gets the new ones by one push, under load: no request fails and
-# no write is lost. Then the steps of docs/operations/upgrade.md: the old settings go, and `make switch` works.
+# no write is lost. Then the steps of docs/operations/upgrade-from-0.1.md: the old settings go, and `make switch` works.
 released=52d9217
 client_up
 store_version=$(current_version store) coordinator_version=$(current_version coordinator)
@@ -33,7 +33,7 @@ follows_current() {
   path=$(ka get applications.argoproj.io store -o 'jsonpath={.spec.source.path}')
   [ "$path" = gitops/overlays/current/store ] || { echo "it follows $path"; return 1; }
 }
-sed -n '/^    kubectl/,/^$/p' docs/operations/upgrade.md | sed -n 's/^    //p' > "$work/steps"
+sed -n '/^    kubectl/,/^$/p' docs/operations/upgrade-from-0.1.md | sed -n 's/^    //p' > "$work/steps"
 follow "$ENVIRONMENT"
 without_tokens
 parameter environment current

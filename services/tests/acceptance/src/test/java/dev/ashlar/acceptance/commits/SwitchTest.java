@@ -112,7 +112,7 @@ class SwitchTest {
         user.git("restore", "gitops/overlays");
         user.push();
 
-        assertThat(user.run("bin/first-version 0.9.0")).contains("make release VERSION=0.9.0");
+        assertThat(user.run("bin/first-version 0.9.0")).contains("make release VERSION=0.9.0", "the placeholder 0.1.0");
         assertThat(user.git("status", "--porcelain")).isEmpty();
         assertThat(Programs.ok(Programs.ROOT, "env", "-u", "MAKEFLAGS", "-u", "TAG", "make", "-n", "images"))
                 .contains("bin/first-version " + Programs.VERSION);

@@ -155,18 +155,18 @@ public final class ContinuousBackup implements Callable<Integer> {
         String table = String.format(
                 Locale.ROOT,
                 """
-                | %d updates of 2 KiB a second for %d s, on %,d keys | measured | target |
-                |---|--:|--:|
-                | longest time that was not in the bucket | %.1f s | 15 s |
-                | lost when stores and archiver were killed | %.1f s | 15 s |
-                | CPU of the stores for an update, without an archiver | %.3f ms | |
-                | the same with an archiver | %.3f ms, %+.1f %% | +5 %% |
-                | p99 of the updates, without and with | %.1f ms, %.1f ms | |
-                | failed updates | %d | 0 |
-                | CPU of the archiver | %.1f %% of a core | |
-                | peak memory of the archiver | %s MiB | 256 MiB |
-                | recovery, with base, export and verification | %.1f s | |
-                | its speed against the writes | %.0f times | 10 times |
+                | %d updates of 2 KiB a second for %d s, on %,d keys | measured |
+                |---|--:|
+                | longest time that was not in the bucket | %.1f s |
+                | lost when stores and archiver were killed | %.1f s |
+                | CPU of the stores for an update, without an archiver | %.3f ms |
+                | the same with an archiver | %.3f ms, %+.1f %% |
+                | p99 of the updates, without and with | %.1f ms, %.1f ms |
+                | failed updates | %d |
+                | CPU of the archiver | %.1f %% of a core |
+                | peak memory of the archiver | %s MiB |
+                | recovery, with base, export and verification | %.1f s |
+                | its speed against the writes | %.0f times |
                 """,
                 Math.round(loads.get(1).perSecond()),
                 seconds,
