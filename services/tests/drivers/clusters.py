@@ -199,7 +199,7 @@ class Ashlar(Cluster):
 
     def roles(self) -> tuple[int, list[int]]:
         shard = self.shard()
-        stores = {each["replica"]: int(each["store"].split(".")[0].removeprefix("store-")) for each in shard["replicas"]}
+        stores = {r["replica"]: int(r["store"].split(".")[0].removeprefix("store-")) for r in shard["replicas"]}
         return stores.pop(shard["leader_replica"]), list(stores.values())
 
     def is_healthy(self) -> bool:
@@ -254,7 +254,8 @@ class Etcd(Cluster):
         other, urls = (server + 1) % 3, [self.peers[server]]
 
         def ids() -> list[str]:
-            return [each["ID"] for each in self.call(other, "cluster/member/list")["members"] if each["peerURLs"] == urls]
+            members = self.call(other, "cluster/member/list")["members"]
+            return [each["ID"] for each in members if each["peerURLs"] == urls]
 
         until("the removal", lambda: not ids() or not self.call(other, "cluster/member/remove", ID=ids()[0]))
         until("the new member", lambda: ids() or self.call(other, "cluster/member/add", peerURLs=urls))

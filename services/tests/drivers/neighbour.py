@@ -74,7 +74,7 @@ def is_undisturbed(cluster: Cluster, program: str, workload: str, seconds: int) 
     except OSError as error:
         print(f"{workload:10} {system:7} BROKEN: {error}", flush=True)
         return False
-    notes = [f"{who}: {result['error'][:70]}" for who, result in (("quiet", quiet), ("heavy", heavy)) if result["error"]]
+    notes = [f"{who}: {seen['error'][:70]}" for who, seen in (("quiet", quiet), ("heavy", heavy)) if seen["error"]]
     notes += ["a process has ended"] if restarted else []
     cells = [quiet[name] for name in ("elections", "failed", "p99_ms", "longest_ms")]
     cells += ["kept" if quiet["lease"] else "LOST", heavy["done"], heavy["failed"], turns if system == "Ashlar" else ""]

@@ -111,8 +111,8 @@ class Outage:
             self.ashlar("-e", cluster.urls[0], "restore", file)
             cluster.await_healthy()
             return
-        members = [[f"m{i}", f"{cluster.data}/m{i}", cluster.peers[i], cluster.initial_cluster] for i in cluster.servers]
-        restores = [subprocess.Popen(self.client("restore", [file, *member])) for member in members]
+        members = [[f"m{i}", f"{cluster.data}/m{i}", cluster.peers[i]] for i in cluster.servers]
+        restores = [subprocess.Popen(self.client("restore", [file, *m, cluster.initial_cluster])) for m in members]
         if [restore for restore in restores if restore.wait(TIMEOUT_S)]:
             sys.exit("The restore of etcd has failed.")
         cluster.start()

@@ -57,11 +57,11 @@ class DashboardTest extends Dashboard {
         picture("cluster-laptop", 1000, false);
 
         assertThat(strings("""
-                [...document.querySelectorAll('.cards th')].flatMap(head =>
-                  [...head.textContent.matchAll(/[a-z]+/gi)].filter(word => {
+                [...document.querySelectorAll('.cards th, .cards .state')].flatMap(cell =>
+                  [...cell.textContent.matchAll(/[a-z]+/gi)].filter(word => {
                     const range = new Range();
-                    range.setStart(head.firstChild, word.index);
-                    range.setEnd(head.firstChild, word.index + word[0].length);
+                    range.setStart(cell.firstChild, word.index);
+                    range.setEnd(cell.firstChild, word.index + word[0].length);
                     return range.getClientRects().length > 1;
                   }).map(word => word[0]))""")).as("split words").isEmpty();
     }
