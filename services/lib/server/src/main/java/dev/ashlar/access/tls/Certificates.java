@@ -1,14 +1,6 @@
 package dev.ashlar.access.tls;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import javax.net.ssl.KeyManagerFactory;
-
+import dev.ashlar.common.disk.StartRefusedException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
@@ -19,10 +11,19 @@ import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.TCPSSLOptions;
 import io.vertx.core.net.TrustOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.KeyManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import dev.ashlar.common.disk.StartRefusedException;
 
 /**
  * What this process shows to the others of the cluster, and whom it believes.
@@ -34,7 +35,7 @@ import dev.ashlar.common.disk.StartRefusedException;
  *       dialled must stand in that of the other.
  *   <li>Every five seconds the files are read; when they have changed, the next handshake uses what is in them. Sockets
  *       keep their options: Vert.x refuses connections for a moment when it gets new ones. Files that cannot be used
- *       change nothing, the log says so once.
+ *       change nothing, the log says so once. An expired certificate never replaces a valid one.
  * </ol>
  *
  * <p>Any thread.
@@ -70,7 +71,7 @@ public final class Certificates implements AutoCloseable {
             Thread.ofPlatform().daemon().name("certificates").factory());
     private volatile Optional<ClientAuthorities> clients = Optional.empty();
     private volatile Pem current;
-    private String lastProblem = "";
+    private List<String> lastProblems = List.of();
 
     private Certificates(Path directory, Pem first) throws IOException {
         this.directory = directory;
@@ -92,8 +93,9 @@ public final class Certificates implements AutoCloseable {
     public static Certificates open(Path directory) {
         try {
             Certificates certificates = new Certificates(directory, Pem.read(directory));
+            certificates.refresh(Instant.now());
             var unused = certificates.loop.scheduleWithFixedDelay(
-                    certificates::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+                    () -> certificates.refresh(Instant.now()), LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
             return certificates;
         } catch (IOException unusable) {
             throw new StartRefusedException("ASHLAR_TLS_DIR: " + unusable.getMessage());
@@ -161,26 +163,44 @@ public final class Certificates implements AutoCloseable {
         return options.setKeyCertOptions(shown).setTrustOptions(TrustOptions.wrap(trust));
     }
 
-    private void look() {
+    /** Reads the files again. Returns what is wrong with them, and logs each problem once. */
+    synchronized List<String> refresh(Instant now) {
+        List<String> problems = new ArrayList<>();
         try {
-            Pem now = Pem.read(directory);
-            if (!now.isSameAs(current)) {
-                var newKeys = now.keys();
-                trust.replace(now.trust());
-                keys.replace(newKeys);
-                current = now;
-                LOG.info("the certificates have been read again");
-            }
+            refreshOwn(now);
+        } catch (IOException | RuntimeException unusable) {
+            problems.add("the new certificates cannot be used, keeping the old ones: " + unusable.getMessage());
+        }
+        try {
+            current.dateProblem(now)
+                    .ifPresent(problem -> problems.add(problem + ", so new TLS connections fail. Put a valid certificate into "
+                            + directory + "; no restart is needed"));
             if (clients.isPresent() && clients.get().refresh()) {
                 LOG.info("the client CAs have been read again");
             }
-            lastProblem = "";
         } catch (IOException | RuntimeException unusable) {
-            String problem = String.valueOf(unusable.getMessage());
-            if (!problem.equals(lastProblem)) {
-                LOG.error("the new certificates cannot be used, keeping the old ones: {}", problem);
-            }
-            lastProblem = problem;
+            problems.add("the new certificates cannot be used, keeping the old ones: " + unusable.getMessage());
         }
+        trust.endSessions();
+        clients.ifPresent(authorities -> authorities.trust().endSessions());
+        problems.stream().filter(problem -> !lastProblems.contains(problem)).forEach(LOG::error);
+        lastProblems = problems;
+        return problems;
+    }
+
+    private void refreshOwn(Instant now) throws IOException {
+        Pem read = Pem.read(directory);
+        if (read.isSameAs(current)) {
+            return;
+        }
+        var newKeys = read.keys();
+        Optional<String> problem = read.dateProblem(now);
+        if (problem.isPresent() && current.dateProblem(now).isEmpty()) {
+            throw new IOException(problem.get());
+        }
+        trust.replace(read.trust());
+        keys.replace(newKeys);
+        current = read;
+        LOG.info("the certificates have been read again");
     }
 }

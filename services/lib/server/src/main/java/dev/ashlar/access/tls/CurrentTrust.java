@@ -1,17 +1,32 @@
 package dev.ashlar.access.tls;
 
+import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The authorities that this process believes: each handshake takes the newest ones.
+ * The CAs that this process trusts: each handshake takes the newest ones.
+ *
+ * <p>The JDK checks no certificate when a session is resumed, so Netty has this class check it afterwards. That check can only
+ * refuse, and a client with a renewed certificate would offer its old session again and again. So a session with a client
+ * certificate is not resumable in TLS 1.3, and only until {@link #endSessions} in TLS 1.2.
  *
  * <p>Any thread.
  */
-final class CurrentTrust extends X509ExtendedTrustManager {
+final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX509ExtendedTrustManager {
+    /** The JDK's authentication type for TLS 1.3, whose cipher suites name no key exchange. */
+    private static final String ANY_AUTH_TYPE = "UNKNOWN";
+
+    /** Sessions of TLS 1.2 with a client certificate. The set is weak, since a handshake may never end. */
+    private final Set<SSLSession> resumable = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private volatile X509ExtendedTrustManager current;
 
     CurrentTrust(X509ExtendedTrustManager first) {
@@ -53,11 +68,41 @@ final class CurrentTrust extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         current.checkClientTrusted(chain, authType, engine);
+        SSLSession session = engine.getHandshakeSession();
+        if (session.getProtocol().equals("TLSv1.3")) {
+            session.invalidate();
+        } else {
+            // The server has promised a ticket already, and would break that promise for an invalid session. A session
+            // with a value gets an empty ticket, and stays in the server's cache, from which it can be removed.
+            session.putValue(CurrentTrust.class.getName(), true);
+            resumable.add(session);
+        }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         current.checkServerTrusted(chain, authType, engine);
+    }
+
+    @Override
+    public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+        current.checkClientTrusted(chain, ANY_AUTH_TYPE);
+    }
+
+    @Override
+    public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine) throws CertificateException {
+        current.checkServerTrusted(chain, ANY_AUTH_TYPE);
+    }
+
+    /** Makes the next handshake of each client with a certificate a full one. Open connections stay. */
+    void endSessions() {
+        resumable.removeIf(session -> {
+            boolean isCached = session.getSessionContext() != null;
+            if (isCached) {
+                session.invalidate();
+            }
+            return isCached;
+        });
     }
 }

@@ -1,5 +1,7 @@
 package dev.ashlar.access.tls;
 
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,15 +14,14 @@ import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
-
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.PemKeyCertOptions;
 
 /** The contents of {@code tls.crt}, {@code tls.key} and {@code ca.crt} of one directory. */
 record Pem(byte[] certificate, byte[] key, byte[] authority) {
@@ -60,6 +61,28 @@ record Pem(byte[] certificate, byte[] key, byte[] authority) {
         } catch (GeneralSecurityException unreadable) {
             return LongStream.empty();
         }
+    }
+
+    /** Why the certificate is not valid at a time; empty when it is. Clients may not need the rest of its chain. */
+    Optional<String> dateProblem(Instant now) throws IOException {
+        try {
+            X509Certificate own = (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(leaf()));
+            Instant from = own.getNotBefore().toInstant();
+            Instant until = own.getNotAfter().toInstant();
+            if (now.isBefore(from)) {
+                return Optional.of(CERTIFICATE + " is not valid before " + from);
+            }
+            return now.isAfter(until) ? Optional.of(CERTIFICATE + " expired at " + until) : Optional.empty();
+        } catch (GeneralSecurityException unusable) {
+            throw new IOException(CERTIFICATE + " cannot be used: " + unusable.getMessage(), unusable);
+        }
+    }
+
+    /** The file from its first certificate on. A combined file may begin with the key. */
+    private byte[] leaf() {
+        int start = new String(certificate, StandardCharsets.ISO_8859_1).indexOf("-----BEGIN CERTIFICATE");
+        return Arrays.copyOfRange(certificate, Math.max(0, start), certificate.length);
     }
 
     /** What shows the certificate. Fails when the key is not that of the certificate: the files are being replaced. */
