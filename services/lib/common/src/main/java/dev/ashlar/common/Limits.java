@@ -67,6 +67,9 @@ public final class Limits {
     /** How long a request waits for memory, in milliseconds. Then it gets {@code too_many_requests}. */
     public static final long MEMORY_WAIT_MS = 8_000;
 
+    /** How long a request waits for admission on etcd's port, whose clients do not retry, in milliseconds. */
+    public static final long ADMISSION_WAIT_MS = 30_000;
+
     /** Compares of one transaction, and steps of each of its branches. More: {@code invalid_argument}. */
     public static final int TXN_OPS_MAX = 128;
 

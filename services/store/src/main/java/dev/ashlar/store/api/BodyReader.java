@@ -26,7 +26,7 @@ import dev.ashlar.common.memory.Resource;
  * <ol>
  *   <li>A Content-Length above the limit is refused before a byte is read; a chunked body as soon as it is longer.
  *   <li>The memory for the body and its parsed form is reserved first, and stays reserved until the response ends. A request
- *       with a Content-Length waits for room, and a chunked one is refused without room.
+ *       waits for room. A chunked one reserves chunk by chunk; without room it waits for the most that it may need.
  *   <li>A slow body gives back the memory for what has not arrived, and reserves it chunk by chunk. If a chunk finds no room,
  *       the request waits again. It holds memory meanwhile, so only the time limit of that wait prevents a deadlock.
  *   <li>A body that ends early, or a client that goes away, leaves nothing behind: neither callback is called.
@@ -144,8 +144,8 @@ public final class BodyReader {
 
         private void await(long amount, Consumer<Reservation> granted) {
             Account account = ConnectionMemory.of(request).account();
-            Optional<Reservation> readAhead =
-                    account.tryReserve(Resource.SESSION_BYTES, Math.min(length, READ_AHEAD_BYTES));
+            Optional<Reservation> readAhead = account.tryReserveQueued(
+                    length == 0 ? 2L * received() + READ_AHEAD_BYTES : Math.min(length, READ_AHEAD_BYTES));
             if (readAhead.isEmpty()) {
                 stop(MemoryWait.refusal());
                 return;
@@ -197,7 +197,11 @@ public final class BodyReader {
         /** The client cannot send while its request waits, which is no stall. */
         private void awaitRest() {
             memory.keep();
-            await((long) copies * length - memory.amount(), rest -> {
+            if (length == 0) {
+                // The chunks so far count as queued meanwhile.
+                memory.resize(0);
+            }
+            await((long) copies * (length == 0 ? bytesMax : length) - memory.amount(), rest -> {
                 memory.absorb(rest);
                 evictWhenStalled();
                 watchPace();
@@ -223,11 +227,9 @@ public final class BodyReader {
                 stop(tooLarge());
             } else if (missing <= 0 || memory.tryGrow(missing)) {
                 append(chunk);
-            } else if (isSlow) {
+            } else {
                 append(chunk);
                 awaitRest();
-            } else {
-                stop(MemoryWait.refusal());
             }
         }
 
@@ -251,6 +253,9 @@ public final class BodyReader {
                 drop();
                 if (isEvictable) {
                     memory.keep();
+                }
+                if (length == 0 && bytes.length > 0) {
+                    memory.resize((long) copies * bytes.length);
                 }
                 ConnectionMemory.of(request).received();
                 whole.accept(bytes);

@@ -134,8 +134,7 @@ final class Batcher<Q, R> {
     }
 
     private long batchBytes(ShardCall<Q, R> call) {
-        // The leader turns reads away when the response to their batch grows too large.
-        if (call.pending().size() >= FULL_REQUESTS || call.isRepeatedRead()) {
+        if (call.pending().size() >= FULL_REQUESTS || call.needsOwnMessage()) {
             return Long.MAX_VALUE;
         }
         long sum = 0;

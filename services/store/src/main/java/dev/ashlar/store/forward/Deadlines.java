@@ -18,6 +18,11 @@ public final class Deadlines {
         /** It took too long. Called at most once, and not after {@link #done}. */
         protected abstract void expired();
 
+        /** Time until {@link #expired}. */
+        final long leftNanos(long nowNanos) {
+            return endNanos - nowNanos;
+        }
+
         /** It is over, and let go of. On the event loop that it was added on. */
         protected final void done() {
             if (older != null) {

@@ -57,4 +57,8 @@ public final class LeaderWait {
         vertx.setTimer(Math.clamp(waitedMs / 2, PAUSE_MS_MIN, PAUSE_MS_MAX), timer -> task.run());
         return true;
     }
+
+    long nowNanos() {
+        return nanoClock.getAsLong();
+    }
 }

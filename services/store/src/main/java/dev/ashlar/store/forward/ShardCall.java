@@ -1,17 +1,17 @@
 package dev.ashlar.store.forward;
 
+import dev.ashlar.common.Limits;
+import dev.ashlar.store.forward.Protocol.Effect;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import org.jboss.logging.Logger;
-
-import dev.ashlar.store.forward.Protocol.Effect;
 
 /**
  * Requests of one client for one shard, from their first attempt to their results: the retry loop of the store.
@@ -21,6 +21,7 @@ import dev.ashlar.store.forward.Protocol.Effect;
  *   <li>Requests that found no leader are attempted again, as long as the {@link LeaderWait} allows. So a request
  *       outlives an election (S6).
  *   <li>Requests with an unknown outcome are attempted again only if all of them are reads or have idempotency keys (S4).
+ *   <li>Requests for which the leader had no room are attempted again in the first half of their time.
  *   <li>Only the last requests of the list are ever repeated, so that the order holds.
  *   <li>Once a write may have been applied, its every failure is {@link Failure.Kind#UNKNOWN}.
  * </ol>
@@ -29,6 +30,9 @@ import dev.ashlar.store.forward.Protocol.Effect;
  */
 final class ShardCall<Q, R> extends Deadlines.Entry {
     private static final Logger LOG = Logger.getLogger(ShardCall.class);
+
+    /** A later attempt would likely turn a refusal into an unknown outcome. */
+    private static final long OVERLOAD_RETRY_LEFT_NANOS = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS / 2);
 
     private enum State {
         /** In a queue, or waiting for a leader. */
@@ -52,6 +56,7 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
     private State state = State.WAITING;
     private boolean isExpired;
     private boolean wasSent;
+    private boolean foundNoRoom;
 
     /** Whether an earlier attempt of the pending requests has an unknown outcome. */
     private boolean mayBeApplied;
@@ -89,9 +94,9 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
         return promise.future();
     }
 
-    /** Whether the call only reads and has been sent before. */
-    boolean isRepeatedRead() {
-        return wasSent && readsOnly();
+    /** Whether the leader may have turned the call away for lack of memory, for which only a message of its own can wait. */
+    boolean needsOwnMessage() {
+        return (wasSent && readsOnly()) || (foundNoRoom && !protocol.isUrgent(pending.getFirst()));
     }
 
     /** Whether the call only reads and nobody waits for it, so that the leader may stop working on it. */
@@ -164,6 +169,7 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
             return;
         }
         settle(attempt.subList(0, settled));
+        foundNoRoom |= is(attempt.getLast(), Failure.Kind.OVERLOADED);
         mayBeApplied |=
                 attempt.subList(settled, attempt.size()).stream().anyMatch(one -> is(one, Failure.Kind.UNKNOWN));
     }
@@ -192,6 +198,7 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
         return is(result, Failure.Kind.NO_LEADER)
                 || is(result, Failure.Kind.JOINING)
                 || is(result, Failure.Kind.REVOKING)
+                || (is(result, Failure.Kind.OVERLOADED) && leftNanos(leaderWait.nowNanos()) > OVERLOAD_RETRY_LEFT_NANOS)
                 || (is(result, Failure.Kind.UNKNOWN)
                         && pending.stream().noneMatch(request -> protocol.effect(request) == Effect.WRITE));
     }

@@ -1,6 +1,19 @@
 package dev.ashlar.store.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.ashlar.access.load.Admission;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.common.admission.ConcurrencyLimits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.ext.web.Router;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -11,23 +24,9 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
-import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-
-import dev.ashlar.access.load.Admission;
-import dev.ashlar.access.load.ConnectionMemory;
-import dev.ashlar.common.admission.ConcurrencyLimits;
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /** Slow bodies on a real socket. The budget never evicts, so no result depends on the speed of the machine. */
 class BodyReaderTest {
@@ -108,6 +107,27 @@ class BodyReaderTest {
 
         assertThat(finish(client, FIRST_BYTES + more)).isEqualTo("HTTP/1.1 200");
         awaitReserved(0);
+    }
+
+    @Test
+    void aChunkedBodyWaitsWhileThePoolIsFull() throws IOException {
+        Socket client = new Socket("127.0.0.1", server.actualPort());
+        clients.add(client);
+        OutputStream out = client.getOutputStream();
+        String head = "PUT / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n";
+
+        try (Reservation others = budget.defaultAccount().empty(Resource.REQUEST_BYTES)) {
+            others.resize(budget.capacity(Resource.REQUEST_BYTES));
+            out.write((head + Integer.toHexString(VALUE_BYTES) + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            out.write(value, 0, FIRST_BYTES);
+            await().atMost(Duration.ofMinutes(2)).until(() -> budget.waiting(Resource.REQUEST_BYTES) == 1);
+        }
+        out.write(value, FIRST_BYTES, VALUE_BYTES - FIRST_BYTES);
+        out.write("\r\n0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+        assertThat(finish(client, VALUE_BYTES)).isEqualTo("HTTP/1.1 200");
+        awaitReserved(0);
+        assertThat(budget.reserved(Resource.SESSION_BYTES)).isZero();
     }
 
     /** Regression: slow uploads lowered the concurrency limit of their keyspace on an idle store. */

@@ -241,10 +241,39 @@ class LeaderClientTest {
         Future<Result<String>> result = store.send("put");
 
         store.leader = "";
+        // Too late for the retry of a 429.
+        store.pass(status == 429 ? Limits.WRITE_TIMEOUT_MS / 2 : 0);
         sent.getLast().refuse(status);
         store.pass(Limits.LEADER_WAIT_MS + PAUSE_MS);
 
         assertThat(kindOf(result.result())).isEqualTo(kind);
+    }
+
+    @Test
+    void writesWithoutRoomAtTheLeaderAreSentAgainEachInItsOwnMessage() {
+        fillWindow();
+        List<Future<Result<String>>> results = Stream.of("a", "b", "c").map(store::send).toList();
+        sent.getFirst().succeed();
+
+        sent.getLast().respond(List.of("OVERLOADED", OK, "OVERLOADED"));
+        sent.clear();
+        store.pass(PAUSE_MS);
+
+        assertThat(sent).extracting(Sent::requests).containsExactlyInAnyOrder(List.of("a"), List.of("c"));
+        sent.forEach(Sent::succeed);
+        assertThat(results).allMatch(result -> result.result() instanceof Result.Served);
+    }
+
+    @Test
+    void aLastingOverloadIsReportedAsARefusal() {
+        Future<Result<String>> result = store.send("put");
+
+        while (!sent.isEmpty()) {
+            sent.removeLast().refuse(429);
+            store.pass(PAUSE_MS);
+        }
+
+        assertThat(kindOf(result.result())).isEqualTo(Kind.OVERLOADED);
     }
 
     @Test

@@ -78,12 +78,21 @@ public final class ConcurrencyLimit {
         }
         if (ofPeer) {
             requests.resize(inFlight - entered + 1);
-        } else if (!account.hasRoom(Resource.RESPONSE_BYTES) || !requests.tryGrow(1)) {
+        } else if (!account.hasRoom(Resource.RESPONSE_BYTES) || !(requests.tryGrow(1) || passesQueue())) {
             return false;
         }
         inFlight++;
         peak = Math.max(peak, inFlight);
         return true;
+    }
+
+    /** Counts an HTTP request ahead of those of etcd's port that wait for the account, and would take all room that gets free. */
+    private boolean passesQueue() {
+        boolean passes = inFlight - entered < limit / 2 && account.isWaiting(Resource.REQUESTS);
+        if (passes) {
+            requests.resize(inFlight - entered + 1);
+        }
+        return passes;
     }
 
     /** One has ended. */

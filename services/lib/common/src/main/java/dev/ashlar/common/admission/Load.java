@@ -24,7 +24,7 @@ public final class Load {
     public static final int EXTRA_KEEP_ALIVES = 4 * Limits.BATCH_COMMANDS_MAX;
 
     /** A request exists as a message and as a command. */
-    private static final int REQUEST_COPIES = 2;
+    public static final int REQUEST_COPIES = 2;
     /** A waiter keeps its request, its own key, and the key before it in a request and in a watch. */
     private static final int WAITER_COPIES = 4;
 
@@ -96,11 +96,10 @@ public final class Load {
         keepAliveRate.limit(requestsPerS == 0 ? 0 : Math.max(requestsPerS, REQUESTS_PER_S));
     }
 
-    /** Begins a request that waits for nobody, by the size of its message. Returns what ends it. */
-    public Runnable request(long size) {
-        // Short responses are not reserved in advance, so no request begins while unsent ones fill the account.
-        check(account.hasRoom(Resource.RESPONSE_BYTES));
-        return begin(Resource.REQUESTS, Resource.REQUEST_BYTES, REQUEST_COPIES * size);
+    /** Counts a request of etcd's port against the rate. The caller reserves its resources. */
+    public void countRequest() {
+        check(rate.take(System.nanoTime()));
+        begun.increment();
     }
 
     /**
@@ -127,14 +126,10 @@ public final class Load {
 
     /** Begins a request that waits for other clients, such as Lock, by the size of its message. Returns what ends it. */
     public Runnable waiter(long size) {
-        return begin(Resource.STREAMS, Resource.SESSION_BYTES, WAITER_BYTES + WAITER_COPIES * size);
-    }
-
-    private Runnable begin(Resource counted, Resource memory, long size) {
         check(rate.take(System.nanoTime()));
-        Reservation request = take(counted, 1);
-        Reservation bytes = account.empty(memory);
-        if (!bytes.tryGrow(size)) {
+        Reservation request = take(Resource.STREAMS, 1);
+        Reservation bytes = account.empty(Resource.SESSION_BYTES);
+        if (!bytes.tryGrow(WAITER_BYTES + WAITER_COPIES * size)) {
             request.close();
             check(false);
         }

@@ -26,9 +26,7 @@ public final class Account {
     /** Reserves an amount if there is room now, ahead of all waiters. For work that would fail if it had to wait. */
     public Optional<Reservation> tryReserveOutOfTurn(Resource resource, long amount) {
         Reservation reservation = empty(resource);
-        return reservation.share.pool.tryGrowOutOfTurn(reservation, amount)
-                ? Optional.of(reservation)
-                : Optional.empty();
+        return reservation.tryGrowOutOfTurn(amount) ? Optional.of(reservation) : Optional.empty();
     }
 
     /**
@@ -43,6 +41,22 @@ public final class Account {
         return reservation.tryGrow(amount)
                 ? CompletableFuture.completedFuture(reservation)
                 : reservation.share.pool.enqueue(reservation, amount, waitMs);
+    }
+
+    /**
+     * Reserves {@link Resource#SESSION_BYTES} for a request that waits for another resource. The limit of a large reservation
+     * applies, so that a burst leaves room for the account's watches and locks.
+     */
+    public Optional<Reservation> tryReserveQueued(long bytes) {
+        return hasRoom(Resource.SESSION_BYTES, Math.max(bytes, Budget.SMALL_BYTES + 1))
+                ? tryReserve(Resource.SESSION_BYTES, bytes)
+                : Optional.empty();
+    }
+
+    /** Whether reservations of this account wait for room. */
+    public boolean isWaiting(Resource resource) {
+        Pool.Share share = shares.get(resource);
+        return share.pool.isWaiting(share);
     }
 
     /** Whether the pool has room for the smallest reservation of this account. */

@@ -19,6 +19,9 @@ public final class Budget {
     /** Largest response that needs no reservation in advance: the number of requests in flight bounds such responses. */
     public static final long UNRESERVED_BYTES = 4 << 10;
 
+    /** Memory of a request that waits for admission, beside its body: its headers, its call and its timers. */
+    public static final long QUEUED_REQUEST_BYTES = 3 << 10;
+
     /** Time without progress after which a client has stopped reading or sending. */
     private static final Duration STALL = Duration.ofSeconds(5);
 
@@ -96,8 +99,8 @@ public final class Budget {
     }
 
     /**
-     * The account of a keyspace's messages between stores. These wait for memory, so in the keyspace's own account they would
-     * shut out the local clients, which do not wait. The keyspace must exist.
+     * The account of a keyspace's messages between stores. Their deadline is running, so they must not queue behind a burst
+     * of the local clients. The keyspace must exist.
      */
     public Account peers(int keyspace) {
         return forwarded.computeIfAbsent(keyspace, first -> newAccount(Long.MAX_VALUE));

@@ -87,16 +87,18 @@ final class Pool {
             }
         }
 
-        /** The waiter whose turn is next; null when nobody waits. */
+        /** The waiter whose turn is next; null for none. An account at its own maximum holds up no other account. */
         Waiter next() {
             if (queues.isEmpty()) {
                 return null;
             }
             Share least = null;
             for (Share share : queues.keySet()) {
-                least = least == null || share.held < least.held ? share : least;
+                if (share.held < share.max && (least == null || share.held < least.held)) {
+                    least = share;
+                }
             }
-            return queues.get(least).getFirst();
+            return least == null ? null : queues.get(least).getFirst();
         }
 
         int size() {
@@ -133,7 +135,7 @@ final class Pool {
     }
 
     synchronized boolean tryGrowOutOfTurn(Reservation reservation, long more) {
-        boolean fits = hasRoom(reservation, more);
+        boolean fits = !reservation.isClosed && hasRoom(reservation, more);
         if (fits) {
             add(reservation, more);
         }
@@ -228,6 +230,10 @@ final class Pool {
         lane.remove(next);
         add(next.reservation(), next.amount());
         return next;
+    }
+
+    synchronized boolean isWaiting(Share share) {
+        return small.queues.containsKey(share) || medium.queues.containsKey(share) || large.queues.containsKey(share);
     }
 
     private boolean hasWaiters() {

@@ -22,6 +22,11 @@ public final class Reservation implements AutoCloseable {
         return share.pool.tryGrow(this, more);
     }
 
+    /** As {@link #tryGrow}, but ahead of all waiters. For work that would fail if it had to wait. */
+    public boolean tryGrowOutOfTurn(long more) {
+        return share.pool.tryGrowOutOfTurn(this, more);
+    }
+
     /**
      * Sets the amount, typically from an estimate to the real size. Growth is not checked, and may overdraw the pool, so it is
      * only for memory that exists already and has another bound. Does nothing after {@link #close}.

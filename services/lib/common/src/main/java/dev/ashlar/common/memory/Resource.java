@@ -7,8 +7,6 @@ package dev.ashlar.common.memory;
  * may wait for {@link #RESPONSE_BYTES} while it holds its body, but a task that holds response bytes only tries for more.
  */
 public enum Resource {
-    /** Requests in flight that wait for no other client. */
-    REQUESTS,
     /** Streams, and requests that wait for other clients. */
     STREAMS,
     /** Streams of keep-alives, which do not count as {@link #STREAMS}. */
@@ -16,10 +14,12 @@ public enum Resource {
     WATCHES,
     /** Keep-alive requests of leases in flight. */
     KEEP_ALIVES,
-    /** Memory that stays as long as the client wants: watch registrations, lock waiters, long polls. Never waited for. */
+    /** Memory of clients that wait: watch registrations, lock waiters, long polls, queued requests. Never waited for. */
     SESSION_BYTES,
     /** Request bodies and their parsed form, until the request has been processed. */
     REQUEST_BYTES,
+    /** Requests in flight that wait for no other client. The HTTP port takes this first, without waiting, and passes waiters. */
+    REQUESTS,
     /** Responses and event batches with all their copies, from before they are read until the client has received them. */
     RESPONSE_BYTES
 }

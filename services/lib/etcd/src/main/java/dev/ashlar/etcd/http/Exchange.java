@@ -1,10 +1,9 @@
 package dev.ashlar.etcd.http;
 
-import java.util.function.Consumer;
-
-import io.vertx.core.Future;
-
 import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import io.vertx.core.Future;
+import java.util.function.Consumer;
 
 /** One request with its answer. What is sent after the end of the answer, or to a client that has gone, is dropped. */
 public interface Exchange {
@@ -27,7 +26,7 @@ public interface Exchange {
     /**
      * Names the account for the memory of the body and of the unsent response. Until then they count as anonymous.
      *
-     * @param noRoom ends the exchange when the budget has no room for the body
+     * @param noRoom ends the exchange when the body cannot wait for memory any longer
      */
     void charge(Account account, Runnable noRoom);
 
@@ -39,6 +38,9 @@ public interface Exchange {
 
     /** Reads the whole body. Calls one of the two, or neither when the client goes away first. */
     void read(int bytesMax, Consumer<byte[]> whole, Runnable tooLong);
+
+    /** Hands the reservation of the body that was just read to its reader, who has to close it. */
+    Reservation takeBodyMemory();
 
     /** Sends a whole answer. */
     void answer(int status, String contentType, byte[] body);

@@ -1,9 +1,8 @@
 package dev.ashlar.etcd.http;
 
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Consumer;
-
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,18 +13,23 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.net.impl.ConnectionBase;
-
-import dev.ashlar.common.memory.Account;
-import dev.ashlar.common.memory.Resource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 
 /** A request of HTTP/1.1. */
 final class Http1Exchange implements Exchange {
     /** A long response is written in slices, since only the end of a write shows that the client still reads. */
     private static final int SLICE_BYTES = 128 << 10;
 
+    /** What Netty and Vert.x read ahead for a request that is paused. */
+    private static final int READ_AHEAD_BYTES = 128 << 10;
+
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final Channel channel;
+    private final BodyMemory bodyMemory;
     private final Inbox inbox;
     private final Unsent memory;
     private final Promise<Void> gone = Promise.promise();
@@ -36,7 +40,8 @@ final class Http1Exchange implements Exchange {
         this.request = request;
         this.channel = ((ConnectionBase) request.connection()).channel();
         this.account = anonymous;
-        this.inbox = new Inbox(anonymous, this::abort);
+        this.bodyMemory = new BodyMemory(anonymous, new Backpressure());
+        this.inbox = new Inbox(bodyMemory);
         this.memory = new Unsent(anonymous, this::abort);
         this.response = request.response().closeHandler(closed -> {
             inbox.clear();
@@ -53,7 +58,7 @@ final class Http1Exchange implements Exchange {
     public void charge(Account payer, Runnable refuse) {
         account = payer;
         noRoom = refuse;
-        inbox.charge(payer);
+        bodyMemory.charge(payer);
         memory.charge(payer);
     }
 
@@ -91,6 +96,11 @@ final class Http1Exchange implements Exchange {
     }
 
     @Override
+    public Reservation takeBodyMemory() {
+        return bodyMemory.take();
+    }
+
+    @Override
     public void hold() {
         request.pause();
     }
@@ -100,11 +110,26 @@ final class Http1Exchange implements Exchange {
         request.handler(chunk -> {
             if (inbox.size() + chunk.length() > bytesMax) {
                 refuse(tooLong);
-            } else if (!inbox.add(Unpooled.wrappedBuffer(chunk.getBytes())) || !inbox.settle()) {
+            } else if (!inbox.add(Unpooled.wrappedBuffer(chunk.getBytes()))) {
                 refuse(noRoom);
+            } else {
+                reserve(bytesMax);
             }
         });
-        request.endHandler(end -> whole.accept(inbox.take(0, inbox.size()))).resume();
+        request.endHandler(end -> {
+            whole.accept(inbox.take(0, inbox.size()));
+            inbox.clear();
+        });
+        request.resume();
+    }
+
+    private void reserve(int bytesMax) {
+        if (bodyMemory.expected() == 0) {
+            inbox.expectBody(header("content-length"), bytesMax);
+        }
+        if (!inbox.settle()) {
+            refuse(noRoom);
+        }
     }
 
     private void refuse(Runnable refusal) {
@@ -210,6 +235,46 @@ final class Http1Exchange implements Exchange {
     public void whenRead(Runnable task) {
         if (!isOver()) {
             response.drainHandler(drained -> task.run());
+        }
+    }
+
+    /** Backpressure by TCP. */
+    private final class Backpressure implements BodyMemory.Source {
+        @Override
+        public void later(Runnable task) {
+            ((ConnectionBase) request.connection()).getContext().runOnContext(now -> task.run());
+        }
+
+        @Override
+        public ScheduledExecutorService timers() {
+            return channel.eventLoop();
+        }
+
+        @Override
+        public long receivedBytes() {
+            return request.bytesRead();
+        }
+
+        @Override
+        public int pause() {
+            request.pause();
+            return READ_AHEAD_BYTES;
+        }
+
+        @Override
+        public void resume() {
+            inbox.settle();
+            request.resume();
+        }
+
+        @Override
+        public void refuse() {
+            Http1Exchange.this.refuse(noRoom);
+        }
+
+        @Override
+        public void evict() {
+            abort();
         }
     }
 }

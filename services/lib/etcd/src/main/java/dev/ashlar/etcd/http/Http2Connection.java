@@ -1,11 +1,12 @@
 package dev.ashlar.etcd.http;
 
-import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
+import static io.netty.handler.codec.http2.Http2Error.FLOW_CONTROL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
+import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
 
+import dev.ashlar.common.memory.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,21 +23,19 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
-
-import dev.ashlar.common.memory.Budget;
-
-import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
-import static io.netty.handler.codec.http2.Http2Error.FLOW_CONTROL_ERROR;
-import static io.netty.handler.codec.http2.Http2Error.NO_ERROR;
-import static io.netty.handler.codec.http2.Http2Error.PROTOCOL_ERROR;
-import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A connection of HTTP/2, behind its preface. Netty's reader parses and checks the frames.
  *
  * <ol>
- *   <li>The connection gets new credit at once, and a stream for what its reader has taken. The {@link Budget} limits the
- *       memory of requests and responses.
+ *   <li>The connection gets new credit at once, and a stream when the {@link Budget} has room for its message. While many
+ *       streams wait for room, new ones get a small initial window, so that thousands can wait in little memory.
  *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
  *   <li>Nothing is read from a client that does not read. A client with too many streams is refused further ones.
  *   <li>Frames of streams that have ended are dropped: the client may have sent them before it knew.
@@ -44,8 +43,16 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  * </ol>
  */
 final class Http2Connection extends ByteToMessageDecoder {
-    /** Credit of a client, for each stream and for the connection. */
+    /** Credit of a client, for the connection. */
     static final int WINDOW_BYTES = 4 << 20;
+
+    /** Initial window of a stream, as in etcd. */
+    static final int STREAM_WINDOW_BYTES = 64 << 10;
+
+    /** Initial window from the time that {@link #BURST_STREAMS} wait for memory, until none does. */
+    static final int BURST_WINDOW_BYTES = 1 << 10;
+
+    static final int BURST_STREAMS = 8;
     /** A client has one connection for everything: each lock that it waits for is a stream. */
     static final int STREAMS_MAX = 10_000;
 
@@ -84,6 +91,9 @@ final class Http2Connection extends ByteToMessageDecoder {
     /** Received bytes for which the client has no new credit yet. */
     private int received;
 
+    private long receivedBytes;
+    private int waitingStreams;
+    private int initialWindow = STREAM_WINDOW_BYTES;
     private int resets;
     private long resetsSinceNanos = System.nanoTime();
     private boolean isDraining;
@@ -111,7 +121,7 @@ final class Http2Connection extends ByteToMessageDecoder {
         outbox = new Outbox(added.channel());
         frames.settings(
                 Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX,
-                Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, WINDOW_BYTES,
+                Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES,
                 Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, HEADERS_BYTES_MAX);
         frames.windowUpdate(0, WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
@@ -126,6 +136,32 @@ final class Http2Connection extends ByteToMessageDecoder {
 
     Budget budget() {
         return budget;
+    }
+
+    ScheduledExecutorService timers() {
+        return context.executor();
+    }
+
+    long receivedBytes() {
+        return receivedBytes;
+    }
+
+    /** The credit with which the client begins a stream. A change also moves the credit of open streams (RFC 9113, 6.9.2). */
+    int initialWindow() {
+        return initialWindow;
+    }
+
+    /** Counts a stream that begins or ceases to wait for memory. */
+    void countWaiting(int difference) {
+        waitingStreams += difference;
+        int window = waitingStreams == 0
+                ? STREAM_WINDOW_BYTES
+                : waitingStreams >= BURST_STREAMS ? BURST_WINDOW_BYTES : initialWindow;
+        if (window != initialWindow && !isBroken) {
+            initialWindow = window;
+            frames.settings(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, window);
+            later(() -> streams.values().forEach(Http2Stream::grantCredit));
+        }
     }
 
     /** Runs a task after the present one, in the Vert.x context of the connection. Any thread. */
@@ -348,6 +384,7 @@ final class Http2Connection extends ByteToMessageDecoder {
                 throws Http2Exception {
             int length = data.readableBytes() + padding;
             received += length;
+            receivedBytes += length;
             if (received >= WINDOW_BYTES / 2) {
                 frames.windowUpdate(0, received);
                 received = 0;

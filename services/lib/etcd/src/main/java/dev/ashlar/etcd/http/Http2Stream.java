@@ -1,18 +1,18 @@
 package dev.ashlar.etcd.http;
 
-import java.util.ArrayDeque;
-import java.util.Optional;
-import java.util.Queue;
-import java.util.function.Consumer;
-
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-
-import dev.ashlar.common.memory.Account;
-import dev.ashlar.common.memory.Resource;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Consumer;
 
 /** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
 public final class Http2Stream implements Exchange {
@@ -21,8 +21,8 @@ public final class Http2Stream implements Exchange {
 
     private static final int CONNECTION_FULL_BYTES = 1 << 20;
 
-    /** Taken bytes after which the client gets new credit. The rest of the window holds the largest message. */
-    static final int CREDIT_BYTES = Http2Connection.WINDOW_BYTES / 8;
+    /** Least credit that is worth a frame. */
+    static final int CREDIT_BYTES = Http2Connection.STREAM_WINDOW_BYTES / 2;
 
     private static final Runnable NOTHING = () -> {};
 
@@ -35,13 +35,14 @@ public final class Http2Stream implements Exchange {
     private final int id;
     private final Http2Headers headers;
     private final Origin origin;
+    private final BodyMemory bodyMemory;
     private final Inbox inbox;
     private final Unsent memory;
     private final Promise<Void> gone = Promise.promise();
     private Account account;
     private Runnable noRoom = NOTHING;
     private Consumer<Inbox> reader = unread -> {};
-    /** Received bytes for which the client has no new credit yet. */
+    /** Received bytes, less the credit that the client has got beyond the initial window. */
     private int received;
 
     private final Queue<Part> unsent = new ArrayDeque<>(1);
@@ -52,8 +53,10 @@ public final class Http2Stream implements Exchange {
     private long window;
     private Runnable whenRead = () -> {};
     private Optional<HeaderBlock> trailers = Optional.empty();
-    /** Whether the reader takes messages before the body has ended. */
-    private boolean isStreaming;
+    /** Whether the reader itself holds requests back while unsent responses fill the budget. */
+    private boolean hasBackpressure;
+
+    private boolean hasData;
 
     private boolean isEnded;
     private boolean isClosed;
@@ -67,7 +70,8 @@ public final class Http2Stream implements Exchange {
         this.origin = origin;
         this.window = window;
         this.account = connection.budget().anonymous();
-        this.inbox = new Inbox(account, () -> evict(Http2Error.ENHANCE_YOUR_CALM));
+        this.bodyMemory = new BodyMemory(account, new Backpressure());
+        this.inbox = new Inbox(bodyMemory);
         // With this code the call does not look refused, and etcd's client begins a watch again.
         this.memory = new Unsent(account, () -> evict(Http2Error.INTERNAL_ERROR));
     }
@@ -89,7 +93,7 @@ public final class Http2Stream implements Exchange {
     public void charge(Account payer, Runnable refuse) {
         account = payer;
         noRoom = refuse;
-        inbox.charge(payer);
+        bodyMemory.charge(payer);
         memory.charge(payer);
     }
 
@@ -131,13 +135,19 @@ public final class Http2Stream implements Exchange {
     }
 
     @Override
+    public Reservation takeBodyMemory() {
+        return bodyMemory.take();
+    }
+
+    @Override
     public void hold() {
         // The inbox keeps the body.
     }
 
     /**
      * Has the body handed to a reader whenever more of it has come, and at its end. The reader takes what it can use.
-     * The client gets new credit only for bytes that were taken, so a reader that pauses calls this method again to resume.
+     * The client gets credit only for bytes that were taken or are {@linkplain Inbox#expect expected}, so a reader that pauses
+     * calls this method again to resume.
      */
     public void read(Consumer<Inbox> taker) {
         reader = taker;
@@ -151,10 +161,16 @@ public final class Http2Stream implements Exchange {
         read(body -> {
             if (body.size() > bytesMax) {
                 tooLong.run();
-            } else if (body.isComplete()) {
+            } else if (body.expectBody(header("content-length"), bytesMax) && body.isComplete()) {
+                reader = again -> {};
                 whole.accept(body.take(0, body.size()));
             }
         });
+    }
+
+    /** Declares that the request waits before its work while unsent responses fill the budget, so it need not be refused. */
+    public void waitsForAdmission() {
+        hasBackpressure = true;
     }
 
     boolean hasWholeRequest() {
@@ -164,6 +180,7 @@ public final class Http2Stream implements Exchange {
     /** @param length of the frame, with its padding */
     void receive(ByteBuf data, int length, boolean last) {
         received += length;
+        hasData = true;
         if (last) {
             inbox.complete();
         }
@@ -173,7 +190,7 @@ public final class Http2Stream implements Exchange {
         // Short responses are not reserved in advance, so a client that reads none must not ask for more and more.
         // A stream of requests, such as keep-alives, has backpressure of its own and goes on.
         boolean isBackedUp =
-                last && !isStreaming && outbox.queuedBytes() > 0 && !account.hasRoom(Resource.RESPONSE_BYTES);
+                last && !hasBackpressure && outbox.queuedBytes() > 0 && !account.hasRoom(Resource.RESPONSE_BYTES);
         if (!isBackedUp && inbox.add(data)) {
             deliver();
         } else {
@@ -182,14 +199,25 @@ public final class Http2Stream implements Exchange {
     }
 
     private void deliver() {
+        int before = inbox.size();
         reader.accept(inbox);
-        int taken = received - inbox.size();
-        isStreaming |= taken > 0;
-        if (!inbox.settle()) {
+        hasBackpressure |= inbox.size() < before;
+        if (inbox.settle()) {
+            grantCredit();
+        } else {
             refuse();
-        } else if (taken >= CREDIT_BYTES && !isEnded && !inbox.isComplete()) {
-            frames.windowUpdate(id, taken);
-            received -= taken;
+        }
+    }
+
+    /** Lets the client send the expected message, and one window more. */
+    void grantCredit() {
+        if (hasData && !isEnded && !inbox.isComplete() && !bodyMemory.isWaiting()) {
+            int wanted = bodyMemory.expected() + Http2Connection.STREAM_WINDOW_BYTES - inbox.size();
+            int more = wanted - (connection.initialWindow() - received);
+            if (more >= CREDIT_BYTES) {
+                frames.windowUpdate(id, more);
+                received -= more;
+            }
         }
     }
 
@@ -376,6 +404,50 @@ public final class Http2Stream implements Exchange {
             outbox.forget(this);
             connection.closed(id);
             gone.complete();
+        }
+    }
+
+    /** Backpressure by the window of this stream, so that the other streams of the connection go on. */
+    private final class Backpressure implements BodyMemory.Source {
+        @Override
+        public void later(Runnable task) {
+            connection.later(task);
+        }
+
+        @Override
+        public ScheduledExecutorService timers() {
+            return connection.timers();
+        }
+
+        @Override
+        public long receivedBytes() {
+            return connection.receivedBytes();
+        }
+
+        @Override
+        public int pause() {
+            connection.countWaiting(1);
+            return 0;
+        }
+
+        @Override
+        public void resume() {
+            connection.countWaiting(-1);
+            connection.later(() -> {
+                if (!isEnded) {
+                    deliver();
+                }
+            });
+        }
+
+        @Override
+        public void refuse() {
+            Http2Stream.this.refuse();
+        }
+
+        @Override
+        public void evict() {
+            Http2Stream.this.evict(Http2Error.ENHANCE_YOUR_CALM);
         }
     }
 }

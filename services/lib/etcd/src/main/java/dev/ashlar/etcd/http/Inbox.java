@@ -1,18 +1,18 @@
 package dev.ashlar.etcd.http;
 
-import java.util.Arrays;
-
 import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpUtil;
+import java.util.Arrays;
+import java.util.List;
 
-import dev.ashlar.common.memory.Account;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-
-/**
- * The bytes of a request's body that have come and were not taken yet. Their memory is reserved before the buffer grows. A
- * message that comes in one frame and is taken at once costs no lock.
- */
+/** The bytes of a request's body that have arrived and were not taken yet. Their memory is reserved before the buffer grows. */
 public final class Inbox {
+    /** A client may always send this much of a message without {@link #expect}. */
+    public static final int SHORT_BYTES = 16 << 10;
+
+    /** A body up to this size may be a keep-alive, which must not queue. Other requests wait after they are parsed. */
+    private static final int KEEP_ALIVE_BYTES = 256;
+
     private static final byte[] NONE = {};
 
     private byte[] bytes = NONE;
@@ -20,27 +20,36 @@ public final class Inbox {
     private int to;
     private boolean isComplete;
 
-    private final Runnable evict;
-    private Reservation held;
+    private final BodyMemory memory;
 
-    /** @param evict ends the request of a client that has stopped sending; any thread calls it */
-    Inbox(Account account, Runnable evict) {
-        this.held = account.empty(Resource.REQUEST_BYTES);
-        this.evict = evict;
+    Inbox(BodyMemory memory) {
+        this.memory = memory;
     }
 
-    /** Moves the memory to another account. */
-    void charge(Account account) {
-        long amount = held.amount();
-        Reservation before = held;
-        held = account.empty(Resource.REQUEST_BYTES);
-        if (amount > 0) {
-            before.close();
-            held.resize(amount);
-            if (!isComplete) {
-                held.evictWhenStalled(evict);
-            }
+    /**
+     * Reserves the memory for the next message and its parsed form, and lets the client send it. May be repeated.
+     *
+     * @return false while the message waits for room. The reader is called again afterwards
+     */
+    public boolean expect(int length) {
+        return memory.expect(length);
+    }
+
+    /**
+     * The same for a whole body. A long one without a declared length reserves the most that it may have.
+     *
+     * @param contentLength the validated header; empty for none
+     */
+    boolean expectBody(String contentLength, int bytesMax) {
+        long length = contentLength.isEmpty() ? 0 : declared(contentLength);
+        if (length == 0 && size() > SHORT_BYTES) {
+            return expect(bytesMax);
         }
+        return length <= KEEP_ALIVE_BYTES || expect((int) Math.min(length, bytesMax));
+    }
+
+    private static long declared(String contentLength) {
+        return HttpUtil.normalizeAndGetContentLength(List.of(contentLength), false, true);
     }
 
     public int size() {
@@ -66,8 +75,9 @@ public final class Inbox {
         from += skipped + length;
         byte[] taken = Arrays.copyOfRange(bytes, from - length, from);
         if (from == to) {
-            clear();
+            dropBuffer();
         }
+        memory.endMessage();
         return taken;
     }
 
@@ -76,7 +86,10 @@ public final class Inbox {
         int length = data.readableBytes();
         if (length > bytes.length - to) {
             int capacity = size() + Math.max(length, size());
-            if (capacity > FrameWriter.PAYLOAD_BYTES_MAX && !hold(capacity)) {
+            if (size() + length <= memory.expected()) {
+                capacity = Math.min(capacity, memory.expected());
+            }
+            if (capacity > SHORT_BYTES && !memory.hold(capacity)) {
                 return false;
             }
             bytes = Arrays.copyOfRange(bytes, from, from + capacity);
@@ -85,44 +98,29 @@ public final class Inbox {
         }
         data.readBytes(bytes, to, length);
         to += length;
-        if (held.amount() > 0) {
-            held.progressed();
-        }
+        memory.progressed();
         return true;
     }
 
     /** Reserves what the reader has left in the buffer. Returns false when the budget has no room for it. */
     boolean settle() {
-        return hold(bytes.length);
-    }
-
-    private boolean hold(long capacity) {
-        long before = held.amount();
-        if (capacity > before && !held.tryGrow(capacity - before)) {
-            return false;
-        }
-        if (capacity < before) {
-            held.resize(capacity);
-        }
-        if (before == 0 && capacity > 0 && !isComplete) {
-            held.evictWhenStalled(evict);
-        } else if (before > 0 && capacity == 0) {
-            held.keep();
-        }
-        return true;
+        return memory.hold(bytes.length);
     }
 
     void complete() {
         isComplete = true;
-        if (held.amount() > 0) {
-            held.keep();
-        }
+        memory.complete();
     }
 
     void clear() {
+        dropBuffer();
+        memory.endMessage();
+        memory.hold(0);
+    }
+
+    private void dropBuffer() {
         bytes = NONE;
         from = 0;
         to = 0;
-        hold(0);
     }
 }

@@ -1,27 +1,29 @@
 package dev.ashlar.etcd.load;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-
-import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.admission.Load;
+import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.Keyspaces;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** What etcd's port adds to a {@link Load}: the error "too many requests", and waits on event loops. */
 public final class EtcdLoad {
+    /** A surplus of a body's reservation up to this size is not worth the lock of the pool. */
+    private static final int SURPLUS_BYTES = 256;
+
     private EtcdLoad() {}
 
     /** See {@link Load#ofStore}. */
@@ -41,7 +43,12 @@ public final class EtcdLoad {
      * @param gone ends the wait. It keeps a listener for each wait, so it should not live much longer than one request
      */
     public static Future<Reservation> reserve(Load load, Resource resource, long amount, Future<Void> gone) {
-        CompletableFuture<Reservation> granted = load.account().reserve(resource, amount, Limits.MEMORY_WAIT_MS);
+        return reserve(load, resource, amount, gone, Limits.MEMORY_WAIT_MS);
+    }
+
+    private static Future<Reservation> reserve(
+            Load load, Resource resource, long amount, Future<Void> gone, long waitMs) {
+        CompletableFuture<Reservation> granted = load.account().reserve(resource, amount, waitMs);
         if (granted.state() == java.util.concurrent.Future.State.SUCCESS) {
             return Future.succeededFuture(granted.resultNow());
         }
@@ -58,6 +65,57 @@ public final class EtcdLoad {
         return result.future();
     }
 
+    /** Runs the work of a request once the request is {@linkplain #admit admitted}. */
+    public static <T> Future<T> request(
+            Load load, long size, Reservation memory, Future<Void> gone, Supplier<Future<T>> work) {
+        Future<Reservation> admitted = admit(load, size, memory, gone);
+        return admitted.compose(_ -> work.get()).onComplete(_ -> admitted.onSuccess(Reservation::close));
+    }
+
+    /** The same for a call that needs no login, and so takes nothing from the clients of the keyspace. */
+    public static <T> Future<T> strangersRequest(Load load, long size, Future<Void> gone, Supplier<Future<T>> work) {
+        Reservation memory = load.strangers().account().empty(Resource.REQUEST_BYTES);
+        return Future.succeededFuture()
+                .compose(_ -> request(load.strangers(), size, memory, gone, work))
+                .onComplete(_ -> memory.close());
+    }
+
+    /**
+     * Admits a request that waits for no other client, as soon as the budget has room. Throws when the request is beyond the rate,
+     * or when the queue is full. Must be called on an event loop, and completes on the same one.
+     *
+     * @param memory what the body has reserved so far. It is adjusted to the size of the message, and the caller closes it
+     * @return the reservation of one request in flight
+     */
+    static Future<Reservation> admit(Load load, long size, Reservation memory, Future<Void> gone) {
+        load.countRequest();
+        long bytes = Load.REQUEST_COPIES * size;
+        if (memory.amount() > bytes + SURPLUS_BYTES) {
+            memory.resize(bytes);
+        }
+        boolean hasBytes = memory.amount() >= bytes || memory.tryGrow(bytes - memory.amount());
+        Account account = load.account();
+        Reservation request = account.empty(Resource.REQUESTS);
+        // Short responses are not reserved in advance, so no request begins while unsent ones fill the account.
+        if (hasBytes && account.hasRoom(Resource.RESPONSE_BYTES) && request.tryGrow(1)) {
+            return Future.succeededFuture(request);
+        }
+        Reservation queued = account.tryReserveQueued(Budget.QUEUED_REQUEST_BYTES + (hasBytes ? 0 : size))
+                .orElseThrow(load::refuse);
+        Future<?> reserved = Future.succeededFuture();
+        if (!hasBytes) {
+            memory.resize(0);
+            reserved = reserve(load, Resource.REQUEST_BYTES, bytes, gone, Limits.ADMISSION_WAIT_MS)
+                    .onSuccess(memory::absorb);
+        }
+        return reserved.compose(_ -> reserve(load, Resource.REQUESTS, 1, gone, Limits.ADMISSION_WAIT_MS))
+                .onSuccess(request::absorb)
+                .compose(_ -> reserve(load, Resource.RESPONSE_BYTES, 1, gone))
+                .onComplete(Reservation::close, _ -> request.close())
+                .onComplete(_ -> queued.close())
+                .map(request);
+    }
+
     /** Requests a second that each store serves for a keyspace; 0 for no limit. */
     public static int requestsPerS(KeyspaceEntry keyspace) {
         boolean isSet = keyspace.getRequestsPerS() > 0 || keyspace.getNumber() == Keyspaces.DEFAULT;
@@ -65,7 +123,7 @@ public final class EtcdLoad {
     }
 
     /**
-     * Runs a {@link Load#request} that has begun as soon as the concurrency limit has room. Refuses it only if it has queued for so
+     * Runs an {@linkplain #admit admitted} request as soon as the concurrency limit has room. Refuses it only if it has queued for so
      * long that it would have timed out anyway. Must be called on an event loop, and runs the work on the same one.
      */
     public static <T> Future<T> withinLimit(Load load, Supplier<Future<T>> work) {

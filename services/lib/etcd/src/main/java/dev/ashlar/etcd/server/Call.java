@@ -1,14 +1,8 @@
 package dev.ashlar.etcd.server;
 
-import java.util.Optional;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.AsyncResult;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-
+import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
@@ -16,6 +10,11 @@ import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.Optional;
 
 /**
  * One call of etcd's API, by gRPC or JSON, from its headers to its end. The rules for all calls are here:
@@ -41,11 +40,12 @@ public final class Call {
     private final Caller caller;
     private final boolean requiresLeader;
 
-    /** These four are null until the call has come that far. */
+    /** These five are null until the call has come that far. */
     private Method method;
 
     private Service service;
     private Message onlyRequest;
+    private Reservation memory;
     private StreamCalls.Requests stream;
 
     private long deadline = NO_TIMER;
@@ -114,7 +114,7 @@ public final class Call {
             return;
         }
         service = keyspace;
-        exchange.charge(keyspace.backend().load().account(), () -> fail(EtcdError.TOO_MANY_REQUESTS));
+        exchange.charge(keyspace.backend().load().account(), () -> fail(keyspace.backend().load().refuse()));
         listener.began(this);
         checkLeader();
         if (!isOver()) {
@@ -166,7 +166,11 @@ public final class Call {
         gone.complete();
     }
 
+    /** Runs once, when both the call and its work have ended. */
     private void report(Optional<EtcdError> error) {
+        if (memory != null) {
+            memory.close();
+        }
         listener.ended(this, error, System.nanoTime() - beganNanos);
     }
 
@@ -203,7 +207,8 @@ public final class Call {
                 return;
             }
             onlyRequest = request;
-            Future<ByteString> response = service.answer(method, request, caller);
+            memory = exchange.takeBodyMemory();
+            Future<ByteString> response = service.answer(method, request, caller, memory);
             result = response;
             isWorking = true;
             response.onComplete(Call.this::worked);

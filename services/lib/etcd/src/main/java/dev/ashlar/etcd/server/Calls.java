@@ -2,10 +2,8 @@ package dev.ashlar.etcd.server;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-
 import dev.ashlar.common.admission.Load;
+import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.access.Logins;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Answers;
@@ -29,6 +27,9 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.function.Supplier;
 
 /** Answers to all calls that have one answer, for gRPC and JSON. Belongs to one event loop. */
 final class Calls {
@@ -42,8 +43,12 @@ final class Calls {
         this.maintenance = new Maintenance(backend);
     }
 
-    /** The encoded answer. Fails with an {@link EtcdException}. */
-    Future<ByteString> answer(Method method, Message request, Caller caller) {
+    /**
+     * The encoded response. Fails with an {@link EtcdException}.
+     *
+     * @param memory the reservation of the request's body, which the caller closes after the response
+     */
+    Future<ByteString> answer(Method method, Message request, Caller caller, Reservation memory) {
         if (method == Method.MEMBER_LIST && backend.isGuest()) {
             return Future.succeededFuture(maintenance.membersForGuest(caller));
         }
@@ -58,20 +63,29 @@ final class Calls {
             // The local replica may not have the newest users and roles yet.
             return backend.caughtUp().transform(revision -> {
                 backend.permit(caller, request);
-                return permitted(method, request, caller);
+                return permitted(method, request, caller, memory);
             });
         }
-        return permitted(method, request, caller);
+        return permitted(method, request, caller, memory);
     }
 
-    private Future<ByteString> permitted(Method method, Message request, Caller caller) {
+    private Future<ByteString> permitted(Method method, Message request, Caller caller, Reservation memory) {
         try {
             Checks.check(request);
-            Runnable end = begin(method, request);
-            Future<ByteString> response = isLimited(request)
-                    ? EtcdLoad.withinLimit(backend.load(), () -> run(method, request, caller))
-                    : run(method, request, caller);
-            return response.onComplete(done -> end.run());
+            Load load = backend.load();
+            int size = request.getSerializedSize();
+            Supplier<Future<ByteString>> work = () -> run(method, request, caller);
+            if (method == Method.LOCK || method == Method.CAMPAIGN) {
+                Runnable end = load.waiter(size);
+                memory.close();
+                return work.get().onComplete(done -> end.run());
+            }
+            if (!Rights.needsLogin(request) && backend.asksForTokens()) {
+                memory.close();
+                return EtcdLoad.strangersRequest(load, size, caller.gone(), work);
+            }
+            return EtcdLoad.request(
+                    load, size, memory, caller.gone(), isLimited(request) ? () -> EtcdLoad.withinLimit(load, work) : work);
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }
@@ -84,14 +98,6 @@ final class Calls {
             case RangeRequest range -> range.getRangeEnd().isEmpty() && !range.getSerializable();
             default -> false;
         };
-    }
-
-    private Runnable begin(Method method, Message request) {
-        // Who needs no login takes nothing from the clients of the keyspace, who have one.
-        boolean isClient = Rights.needsLogin(request) || !backend.asksForTokens();
-        Load load = isClient ? backend.load() : backend.load().strangers();
-        boolean waits = method == Method.LOCK || method == Method.CAMPAIGN;
-        return waits ? load.waiter(request.getSerializedSize()) : load.request(request.getSerializedSize());
     }
 
     private Future<ByteString> run(Method method, Message request, Caller caller) {

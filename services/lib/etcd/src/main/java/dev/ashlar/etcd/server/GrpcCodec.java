@@ -40,6 +40,9 @@ final class GrpcCodec implements Codec {
     /** Error texts may quote a client, and a block of headers must fit into one frame. */
     private static final int ERROR_CHARS_MAX = 2_048;
 
+    /** Deflate encodes at most 258 bytes in two bits. */
+    private static final int GZIP_RATIO_MAX = 1_032;
+
     private static final String GZIP = "gzip";
     private static final HexFormat PERCENT = HexFormat.of().withUpperCase();
     private static final HeaderBlock HEAD = HeaderBlock.of(":status", "200", "content-type", TYPE);
@@ -85,6 +88,9 @@ final class GrpcCodec implements Codec {
 
     @Override
     public void read(Receiver receiver) {
+        if (method.by() == Method.By.LEADER) {
+            stream.waitsForAdmission();
+        }
         stream.read(body -> {
             try {
                 if (hasAllRequests) {
@@ -111,6 +117,8 @@ final class GrpcCodec implements Codec {
         if (body.isComplete() && !hasAllRequests) {
             checkEnd(body);
             receiver.endOfRequests();
+        } else if (body.size() >= PREFIX_BYTES && length(body) > Inbox.SHORT_BYTES) {
+            body.expect(PREFIX_BYTES + length(body));
         }
     }
 
@@ -120,7 +128,10 @@ final class GrpcCodec implements Codec {
         if (body.size() > PREFIX_BYTES + MESSAGE_BYTES_MAX) {
             throw EtcdError.MESSAGE_TOO_LARGE.exception();
         }
-        if (!body.isComplete()) {
+        // Probes do not queue behind a burst.
+        boolean isExempt = method.by() != Method.By.LEADER && hasMessage && body.size() <= Inbox.SHORT_BYTES;
+        boolean hasMemory = isExempt || body.size() < PREFIX_BYTES || body.expect(bytesMax(body));
+        if (!hasMemory || !body.isComplete()) {
             return;
         }
         if (!hasMessage) {
@@ -133,6 +144,13 @@ final class GrpcCodec implements Codec {
         checkEnd(body);
         receiver.receive(request);
         receiver.endOfRequests();
+    }
+
+    /** The most that the body of a unary call may come to, as far as its start tells. */
+    private static int bytesMax(Inbox body) {
+        long inflated = (long) length(body) * (body.number(0, 1) == 0 ? 1 : GZIP_RATIO_MAX);
+        boolean hasMore = body.size() > PREFIX_BYTES + length(body);
+        return PREFIX_BYTES + (hasMore ? MESSAGE_BYTES_MAX : (int) Math.min(inflated, MESSAGE_BYTES_MAX));
     }
 
     private void checkEnd(Inbox body) {

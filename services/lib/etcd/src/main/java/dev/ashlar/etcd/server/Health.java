@@ -1,22 +1,21 @@
 package dev.ashlar.etcd.server;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Future;
-
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.load.EtcdLoad;
 import dev.ashlar.etcd.proto.HealthCheckRequest;
 import dev.ashlar.etcd.proto.HealthCheckResponse;
 import dev.ashlar.etcd.proto.HealthCheckResponse.ServingStatus;
 import dev.ashlar.etcd.proto.HealthListResponse;
 import dev.ashlar.mvcc.EtcdError;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * gRPC's health service for one keyspace. As in etcd, the only service that it knows has the empty name. Its calls need no
@@ -31,14 +30,16 @@ final class Health {
         this.backend = backend;
     }
 
-    /** The response to {@code Health/Check} or {@code Health/List}. Throws when there are too many requests. */
-    Future<ByteString> answer(Method method, Message request) {
+    /** The response to {@code Health/Check} or {@code Health/List}. */
+    Future<ByteString> answer(Method method, Message request, Caller caller) {
         if (!isKnown(request)) {
             return Future.failedFuture(EtcdError.UNKNOWN_SERVICE.exception());
         }
-        Runnable release = backend.load().strangers().request(request.getSerializedSize());
+        return EtcdLoad.strangersRequest(backend.load(), request.getSerializedSize(), caller.gone(), () -> probe(method));
+    }
+
+    private Future<ByteString> probe(Method method) {
         return backend.current().transform(current -> {
-            release.run();
             HealthCheckResponse one = response(current.succeeded() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
             Message response = method == Method.HEALTH
                     ? one

@@ -1,17 +1,16 @@
 package dev.ashlar.etcd.server;
 
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-
+import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** What serves the clients of one keyspace on one event loop. */
 final class Service {
@@ -44,10 +43,10 @@ final class Service {
     }
 
     /** The encoded response of a unary call. */
-    Future<ByteString> answer(Method method, Message request, Caller caller) {
+    Future<ByteString> answer(Method method, Message request, Caller caller, Reservation memory) {
         return method == Method.HEALTH || method == Method.HEALTH_LIST
-                ? health.answer(method, request)
-                : calls.answer(method, request, caller);
+                ? health.answer(method, request, caller)
+                : calls.answer(method, request, caller, memory);
     }
 
     /** Throws an {@link dev.ashlar.mvcc.EtcdException} when there are too many streams. */

@@ -87,7 +87,8 @@ class Http1ExchangeTest {
     }
 
     @Test
-    void aBodyWithoutRoomIsRefused() throws IOException {
+    void aBodyWithoutRoomToWaitIsRefused() throws IOException {
+        budget.account(1).empty(Resource.SESSION_BYTES).resize(POOL_BYTES);
         budget.account(1).empty(Resource.REQUEST_BYTES).resize(2 * POOL_BYTES);
 
         Socket socket = post(1, 1, "");

@@ -164,7 +164,8 @@ class Http2ConnectionTest {
 
         String credit = "1 window " + Http2Stream.CREDIT_BYTES;
         assertThat(client.data(1, bytes(half), 0, false).send().received())
-                .containsExactly(credit, credit, credit, "0 window " + half, credit);
+                .containsOnly(credit, "0 window " + half)
+                .hasSize(half / Http2Stream.CREDIT_BYTES + 1);
 
         client.streams.getFirst().end(TRAILERS);
         assertThat(client.data(1, bytes(half), 0, false).send().received())
@@ -279,7 +280,8 @@ class Http2ConnectionTest {
     }
 
     @Test
-    void aBodyWithoutRoomIsRefusedAndTheOthersStay() {
+    void aBodyWithoutRoomToWaitIsRefusedAndTheOthersStay() {
+        budget.account(1).empty(Resource.SESSION_BYTES).resize(POOL_BYTES);
         for (int id = 1; id <= 15; id += 2) {
             client.headers(id, FrameClient.request(), false).send();
             Http2Stream stream = client.streams.getLast();
@@ -292,6 +294,35 @@ class Http2ConnectionTest {
         assertThat(budget.account(1).reserved(Resource.REQUEST_BYTES)).isBetween(4L << 20, 7L << 20);
         var unused = client.server.close();
         assertThat(budget.reserved(Resource.REQUEST_BYTES)).isZero();
+    }
+
+    /** Sends the first 1,000 bytes of a body of 1 MiB. */
+    private void beginLargeBody(int id) {
+        client.headers(id, FrameClient.request().addInt("content-length", 1 << 20), false).send();
+        client.streams.getLast().read(1 << 20, whole -> {}, () -> {});
+        client.data(id, bytes(1_000), 0, false).send();
+    }
+
+    @Test
+    void aBodyGetsCreditOnlyWhenItsMemoryIsReserved() {
+        client.server.freezeTime();
+        List.of(1, 3, 5, 7).forEach(this::beginLargeBody);
+        assertThat(client.received()).containsExactly("1 window 1048576", "3 window 1048576", "5 window 1048576");
+
+        assertThat(client.cancel(1).send().received()).containsExactly("7 window 1048576");
+        assertThat(budget.reserved(Resource.SESSION_BYTES)).isZero();
+    }
+
+    @Test
+    void aSlowConnectionHoldsMemoryOnlyForWhatHasArrived() {
+        client.server.freezeTime();
+        beginLargeBody(1);
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isEqualTo(2 << 20);
+
+        client.server.advanceTimeBy(BodyMemory.PACE_MS, TimeUnit.MILLISECONDS);
+        client.server.runPendingTasks();
+
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isEqualTo(1_000);
     }
 
     @Test

@@ -1,28 +1,27 @@
 package dev.ashlar.etcd.load;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
-
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class EtcdLoadTest {
     private static final int MANY = 100_000;
@@ -60,7 +59,7 @@ class EtcdLoadTest {
         team.limit(1);
 
         assertThatThrownBy(() ->
-                        IntStream.range(0, 100).forEach(i -> team.request(1).run()))
+                        IntStream.range(0, 100).forEach(i -> request(team, 1).run()))
                 .hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
 
         assertThat(team.keepAliveStream()).isNotNull();
@@ -69,7 +68,7 @@ class EtcdLoadTest {
 
     @Test
     void aKeyspaceThatTakesAllItCanLeavesRoomForOthers() {
-        assertThat(fill(() -> greedy.request(10))).hasSize(1_000);
+        assertThat(fill(() -> request(greedy, 10))).hasSize(1_000);
         assertThat(fill(greedy::stream)).hasSize(5_000);
         assertThat(fill(() -> {
                     greedy.watch();
@@ -77,7 +76,7 @@ class EtcdLoadTest {
                 }))
                 .hasSize(20_000);
 
-        other.request(1 << 20).run();
+        request(other, 1 << 20).run();
         other.stream().run();
         other.watch();
 
@@ -88,13 +87,13 @@ class EtcdLoadTest {
 
     @Test
     void largeRequestsHaveALimitOfTheirOwn() {
-        List<Runnable> begun = fill(() -> greedy.request(1 << 20));
+        List<Runnable> begun = fill(() -> request(greedy, 1 << 20));
         assertThat(begun).hasSize(16);
 
         begun.getFirst().run();
 
-        greedy.request(1 << 20);
-        assertThatThrownBy(() -> greedy.request(1 << 20)).isInstanceOf(EtcdException.class);
+        request(greedy, 1 << 20);
+        assertThatThrownBy(() -> request(greedy, 1 << 20)).isInstanceOf(EtcdException.class);
     }
 
     @Test
@@ -103,17 +102,17 @@ class EtcdLoadTest {
 
         assertThat(waiting).hasSizeBetween(2, 8);
         other.waiter(100).run();
-        greedy.request(1 << 20).run();
+        request(greedy, 1 << 20).run();
         waiting.forEach(Runnable::run);
         assertThat(greedy.account().reserved(Resource.SESSION_BYTES)).isZero();
     }
 
     @Test
     void whatHasEndedCountsNoMore() {
-        fill(() -> greedy.request(10)).forEach(Runnable::run);
+        fill(() -> request(greedy, 10)).forEach(Runnable::run);
         fill(greedy::stream).forEach(Runnable::run);
 
-        assertThat(fill(() -> greedy.request(10))).hasSize(1_000);
+        assertThat(fill(() -> request(greedy, 10))).hasSize(1_000);
         assertThat(fill(greedy::stream)).hasSize(5_000);
     }
 
@@ -122,12 +121,12 @@ class EtcdLoadTest {
         greedy.limit(1);
 
         assertThat(fill(() -> {
-                    greedy.request(10).run();
+                    request(greedy, 10).run();
                     return () -> {};
                 }))
                 .hasSizeBetween(5, 10);
         assertThat(greedy.begun()).isBetween(5L, 10L);
-        other.request(10);
+        request(other, 10);
     }
 
     @Test
@@ -167,6 +166,28 @@ class EtcdLoadTest {
         } finally {
             await(vertx.close());
         }
+    }
+
+    /** Begins a request while the queue is full, so that the request is admitted or refused at once. Returns what ends it. */
+    private static Runnable request(Load load, long size) {
+        Reservation memory = load.account().empty(Resource.REQUEST_BYTES);
+        try (Reservation queue = load.account().empty(Resource.SESSION_BYTES)) {
+            queue.resize(Integer.MAX_VALUE);
+            Reservation request = EtcdLoad.admit(load, size, memory, Promise.<Void>promise().future())
+                    .result();
+            return () -> List.of(request, memory).forEach(Reservation::close);
+        }
+    }
+
+    @Test
+    void theQueueOfAKeyspaceHoldsUpNeitherItsHttpClientsNorABusierKeyspace() {
+        fill(() -> request(greedy, 10));
+
+        var queued = greedy.account().reserve(Resource.REQUESTS, 1, 60_000);
+
+        assertThat(fill(() -> httpRequest(greedy))).hasSize(500);
+        assertThat(fill(() -> request(store.ofKeyspace(0), 10))).hasSize(4_096);
+        assertThat(queued.cancel(false)).isTrue();
     }
 
     private static Runnable httpRequest(Load load) {

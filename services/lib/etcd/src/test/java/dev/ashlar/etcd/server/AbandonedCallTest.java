@@ -1,24 +1,23 @@
 package dev.ashlar.etcd.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ashlar.common.memory.Resource;
+import dev.ashlar.etcd.call.Backend;
+import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.http.Exchange;
+import dev.ashlar.etcd.http.Origin;
+import dev.ashlar.mvcc.EtcdError;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-
-import dev.ashlar.etcd.call.Backend;
-import dev.ashlar.etcd.call.Method;
-import dev.ashlar.etcd.http.Exchange;
-import dev.ashlar.etcd.http.Origin;
-import dev.ashlar.mvcc.EtcdError;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A call whose client leaves while the leader works on it. The audit trail needs to know what the leader did. */
 class AbandonedCallTest {
@@ -64,6 +63,7 @@ class AbandonedCallTest {
         Exchange exchange = fake(Exchange.class, (self, method, arguments) -> switch (method.getName()) {
             case "origin" -> new Origin("127.0.0.1", Optional.empty(), "http://localhost");
             case "header" -> "";
+            case "takeBodyMemory" -> keyspace.load().account().empty(Resource.REQUEST_BYTES);
             case "gone" -> clientLeaves.future();
             default -> null;
         });

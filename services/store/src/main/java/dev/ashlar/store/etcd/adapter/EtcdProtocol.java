@@ -188,10 +188,11 @@ final class EtcdProtocol implements Protocol<EtcdProtocol.Request, Future<ByteSt
                 : new Result.Served<>(Future.failedFuture(ended.cause()), storeName);
     }
 
-    /** Two errors say that nothing was executed, for a reason that usually lasts a moment. All others are final. */
+    /** These errors say that nothing was executed, for a reason that usually lasts a moment. All others are final. */
     private static Result<Future<ByteString>> refusal(int shard, EtcdError error, String store) {
         return switch (error) {
             case NO_LEADER -> new Result.Failed<>(Failure.noLeader(shard, "leadership is moving"));
+            case TOO_MANY_REQUESTS -> new Result.Failed<>(new Failure(Failure.Kind.OVERLOADED, error.text()));
             case REVOKING -> new Result.Failed<>(new Failure(Failure.Kind.REVOKING, error.text()));
             case JOINING -> new Result.Failed<>(new Failure(Failure.Kind.JOINING, error.text()));
             default -> new Result.Served<>(Future.failedFuture(error.exception()), store);

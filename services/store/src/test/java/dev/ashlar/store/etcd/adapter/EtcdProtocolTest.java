@@ -82,17 +82,19 @@ class EtcdProtocolTest {
                 .addAnswers(ForwardedAnswer.newBuilder().setError("LEASE_NOT_FOUND"))
                 .addAnswers(ForwardedAnswer.newBuilder().setError("OF_A_LATER_VERSION"))
                 .addAnswers(ForwardedAnswer.newBuilder().setError("NO_LEADER"))
+                .addAnswers(ForwardedAnswer.newBuilder().setError("TOO_MANY_REQUESTS"))
                 .build();
         Forwarded.Answered response =
                 new Forwarded.Answered(200, MultiMap.caseInsensitiveMultiMap(), Buffer.buffer(body.toByteArray()));
 
-        List<Result<Future<ByteString>>> results = protocol.decode(0, List.of(PUT, PUT, PUT, PUT), response, "store-1")
+        List<Result<Future<ByteString>>> results = protocol.decode(0, List.of(PUT, PUT, PUT, PUT, PUT), response, "store-1")
                 .orElseThrow();
 
         assertThat(served(results.get(0)).result().toByteArray()).containsExactly('a');
         assertThat(errorOf(results.get(1))).isEqualTo(EtcdError.LEASE_NOT_FOUND);
         assertThat(errorOf(results.get(2))).as("the outcome is unknown").isEqualTo(EtcdError.TIMEOUT);
         assertThat(((Result.Failed<?>) results.get(3)).failure().kind()).isEqualTo(Failure.Kind.NO_LEADER);
+        assertThat(((Result.Failed<?>) results.get(4)).failure().kind()).isEqualTo(Failure.Kind.OVERLOADED);
     }
 
     private static Future<ByteString> served(Result<Future<ByteString>> result) {
