@@ -31,6 +31,14 @@ spec:
           annotations:
             summary: 'A store has been silent for five minutes; shards are short of a replica'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarVoterUnhealthy
+          # a rollout takes down one voter after the other for some minutes
+          expr: 'max by (namespace) (ashlar_voters_unhealthy) > 0'
+          for: 10m
+          labels: {severity: warning}
+          annotations:
+            summary: 'A store or coordinator does not count towards its quorum; ashlar status names it and the reason'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarCoordinatorsWithoutLeader
           expr: 'max by (namespace) (ashlar_coordinator_leads) < 1'
           for: 1m
@@ -58,6 +66,13 @@ spec:
           labels: {severity: warning}
           annotations:
             summary: '{{ $labels.pod }} waits for its disk: a sync takes seconds, others lead its shards'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarDiskDegraded
+          expr: 'max by (namespace, pod) (ashlar_alarm{name="disk_degraded"}) == 1 or max by (namespace, pod) (ashlar_coordinator_disk_degraded) == 1'
+          for: 5m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The disk of {{ $labels.pod }} is too slow for a leader: syncs take 250 ms or longer'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarDiskFillsUp
           expr: 'ashlar_disk_free_bytes < 512 * 1024 * 1024'

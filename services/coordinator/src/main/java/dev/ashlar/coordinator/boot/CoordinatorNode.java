@@ -236,7 +236,8 @@ public class CoordinatorNode {
                 content.incarnation(),
                 phase.word(),
                 stop == null ? "" : String.join("; ", stop.reasons()),
-                marker.crash());
+                marker.crash(),
+                runs == null ? List.of() : runs.group().alarms());
     }
 
     /** What a member last reported of its process; empty when it has never answered. */

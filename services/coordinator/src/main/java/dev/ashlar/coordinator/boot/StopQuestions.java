@@ -1,10 +1,10 @@
 package dev.ashlar.coordinator.boot;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 
@@ -71,9 +71,6 @@ public class StopQuestions {
 
     private CoordinatorsSeen seen(CoordinatorNode.Running running, List<Answer> asked) {
         GroupStatus status = running.group().status();
-        Map<String, Long> lag = status.matchIndexes().entrySet().stream()
-                .collect(Collectors.toMap(
-                        entry -> name(entry.getKey()), entry -> status.lastIndex() - entry.getValue(), Math::max));
         List<String> members = status.voters().stream().map(StopQuestions::name).toList();
         Set<String> answered = asked.stream()
                 .flatMap(answer -> answer.status().stream())
@@ -82,7 +79,7 @@ public class StopQuestions {
         List<String> silent = members.stream()
                 .filter(member -> !member.equals(node.name()) && !answered.contains(member))
                 .toList();
-        return new CoordinatorsSeen(node.name(), members, silent, lag);
+        return new CoordinatorsSeen(node.name(), members, silent, GroupHealth.of(node, running.group()).unhealthy());
     }
 
     private static String name(Member member) {

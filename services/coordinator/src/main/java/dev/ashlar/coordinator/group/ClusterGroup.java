@@ -14,6 +14,8 @@ import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.cluster.Alarms;
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.coordinator.bootstrap.GroupMembers;
@@ -134,6 +136,16 @@ public final class ClusterGroup implements AutoCloseable {
 
     public boolean diskFull() {
         return host.diskFull();
+    }
+
+    /** The raised {@link Alarms} of this coordinator. */
+    public List<String> alarms() {
+        return diskFull() ? List.of(Alarms.DISK_FULL) : pulse().diskAlarm().stream().toList();
+    }
+
+    /** See {@link ReplicatedGroup#progress()}. */
+    public List<MemberProgress> progress() {
+        return group.progress();
     }
 
     /** Progress of the engine. */

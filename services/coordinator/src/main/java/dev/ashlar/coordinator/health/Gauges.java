@@ -2,19 +2,23 @@ package dev.ashlar.coordinator.health;
 
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.enterprise.event.Observes;
-import jakarta.inject.Inject;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.StartupEvent;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Inject;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.tls.Certificates;
 import dev.ashlar.common.memory.ResidentMemory;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
+import dev.ashlar.coordinator.boot.GroupHealth;
+import dev.ashlar.coordinator.membership.ShardHealth;
+import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
+import dev.ashlar.coordinator.view.StorePhases;
 
 /** Metrics of a coordinator. Each is 0 while the group is not formed. */
 @ApplicationScoped
@@ -66,6 +70,14 @@ public class Gauges {
                 "ashlar_coordinator_disk_slow",
                 "1 while the disk takes seconds for a sync",
                 r -> r.group().pulse().diskSlow() ? 1 : 0);
+        gauge(
+                "ashlar_coordinator_disk_degraded",
+                "1 while the syncs of the disk are too slow for a leader",
+                r -> r.group().pulse().diskDegraded() ? 1 : 0);
+        gauge(
+                "ashlar_voters_unhealthy",
+                "Voters of the shards and of the coordinators that are not healthy, as the leading coordinator knows",
+                r -> r.control().phases().map(phases -> unhealthyVoters(r, phases)).orElse(0L));
         gauge("ashlar_coordinator_events", "Id of the newest event", r -> r.group()
                 .journal()
                 .newestId());
@@ -101,6 +113,16 @@ public class Gauges {
                     .tag("presence", presence.name().toLowerCase(java.util.Locale.ROOT))
                     .register(registry);
         }
+    }
+
+    private long unhealthyVoters(CoordinatorNode.Running running, StorePhases phases) {
+        ClusterState state = running.group().state();
+        long ofShards = state.shards().values().stream()
+                .flatMap(shard -> shard.voters().stream()
+                        .map(new ShardHealth(state, shard, phases.observed(), phases.nowMs())::settled))
+                .filter(health -> !health.isHealthy())
+                .count();
+        return ofShards + GroupHealth.of(node, running.group()).unhealthy().size();
     }
 
     private void gauge(String name, String description, ToDoubleFunction<CoordinatorNode.Running> value) {

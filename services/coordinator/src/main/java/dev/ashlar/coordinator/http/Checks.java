@@ -124,7 +124,8 @@ final class Checks {
                 report.revision(),
                 report.membersIndex(),
                 list("members", report.members(), Limits.HEARTBEAT_ITEMS_MAX),
-                new ShardFormat(report.data().format(), shortened(report.data().migration())));
+                new ShardFormat(report.data().format(), shortened(report.data().migration())),
+                report.progress() == null ? null : list("progress", report.progress(), Limits.HEARTBEAT_ITEMS_MAX));
     }
 
     private static String shortened(String reason) {

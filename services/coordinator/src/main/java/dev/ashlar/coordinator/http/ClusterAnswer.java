@@ -6,6 +6,7 @@ import java.util.Optional;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 
+import dev.ashlar.coordinator.boot.GroupHealth;
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ArchiveStatus;
@@ -52,9 +53,11 @@ public class ClusterAnswer {
         List<CoordinatorInfo> coordinators = node.members().stream()
                 .map(member -> coordinator(running, member, phases.wallMs()))
                 .toList();
+        GroupHealth group = GroupHealth.of(node, running.group());
         Health health = leading.isPresent()
                 ? Health.of(state, phases.observed(), node.silentMembers(), phases.nowMs())
                         .with(stores, coordinators)
+                        .withVoters(coordinators, group.unhealthy(), group.alarms())
                 : follower(running);
         return new ClusterView(
                 state.meta().clusterId(),
@@ -68,7 +71,7 @@ public class ClusterAnswer {
                 health.problems(),
                 access.isOn(),
                 Timeline.NONE,
-                leading.isPresent() ? Summaries.of(shards, stores, coordinators, health, phases) : ClusterSummary.NONE,
+                leading.isPresent() ? Summaries.of(state, stores, coordinators, health, phases) : ClusterSummary.NONE,
                 ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE));
     }
 

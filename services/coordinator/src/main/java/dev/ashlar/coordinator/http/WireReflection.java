@@ -14,6 +14,7 @@ import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.ProcessReport;
@@ -84,6 +85,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
             ReplicaInfo.class,
             ReplicaRecord.class,
             ReplicaReport.class,
+            MemberProgress.class,
             RolloutTarget.class,
             ArchiveStatus.class,
             Settings.class,

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.coordinator.state.ClusterCommand.ReplicaRef;
 import dev.ashlar.coordinator.state.ClusterState;
@@ -30,7 +31,7 @@ final class MissingVoters {
 
     void onHeartbeat(ClusterState state, StoreId store, HeartbeatRequest beat, long nowMs) {
         missing.values().removeIf(each -> each.store().equals(store) && each.incarnation() != beat.incarnation());
-        boolean full = beat.alarms().contains(StoreSeen.DISK_FULL);
+        boolean full = beat.alarms().contains(Alarms.DISK_FULL);
         state.shards().values().forEach(shard -> {
             Optional<ReplicaRecord> voter =
                     shard.on(store).filter(replica -> replica.created() && replica.kind() == ReplicaRecord.Kind.VOTER);

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaCheck;
@@ -164,9 +165,10 @@ public final class Observations {
         Map<String, Long> told =
                 new HashMap<>(before.map(StoreSeen::diskTroubleMs).orElse(Map.of()));
         for (String alarm : beat.alarms()) {
-            if (alarm.equals(StoreSeen.DISK_FULL)
-                    || alarm.equals(StoreSeen.DISK_SLOW)
-                    || alarm.startsWith(StoreSeen.NO_ROOM_FOR_SNAPSHOT)) {
+            if (alarm.equals(Alarms.DISK_FULL)
+                    || alarm.equals(Alarms.DISK_SLOW)
+                    || alarm.equals(Alarms.DISK_DEGRADED)
+                    || alarm.startsWith(Alarms.NO_ROOM_FOR_SNAPSHOT)) {
                 told.put(alarm, nowMs);
             }
         }

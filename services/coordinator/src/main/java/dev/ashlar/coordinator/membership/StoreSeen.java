@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.membership;
 import java.util.List;
 import java.util.Map;
 
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaReport;
@@ -44,15 +45,6 @@ public record StoreSeen(
         StoreLoad load,
         RolloutTarget rollout,
         ArchiveStatus archive) {
-    /** Alarm of a store whose disk is full: it refuses writes. */
-    static final String DISK_FULL = "disk_full";
-
-    /** Alarm of a store whose disk is slow: a sync takes as long as an election. */
-    static final String DISK_SLOW = "disk_slow";
-
-    /** Alarm of a store without the disk space to receive a replica; the number of the shard follows. */
-    static final String NO_ROOM_FOR_SNAPSHOT = "no_room_for_snapshot:";
-
     /** Since before the first heartbeat that this coordinator received. */
     public static final long ALWAYS = Long.MIN_VALUE;
 
@@ -128,7 +120,7 @@ public record StoreSeen(
      * writes now and then; leaderships would move back and forth with it.
      */
     public boolean hasDiskSpaceAt(long nowMs) {
-        return isPast(DISK_FULL, Timing.DISK_STEADY_MS, nowMs);
+        return isPast(Alarms.DISK_FULL, Timing.DISK_STEADY_MS, nowMs);
     }
 
     /**
@@ -139,7 +131,9 @@ public record StoreSeen(
         if (!hasDiskSpaceAt(nowMs)) {
             return "a full disk";
         }
-        return isPast(DISK_SLOW, Timing.DISK_STEADY_MS, nowMs) ? "" : "a slow disk";
+        boolean fast = isPast(Alarms.DISK_SLOW, Timing.DISK_STEADY_MS, nowMs)
+                && isPast(Alarms.DISK_DEGRADED, Timing.DISK_STEADY_MS, nowMs);
+        return fast ? "" : "a slow disk";
     }
 
     /** Whether the disk can take the writes of a leader. */
@@ -152,7 +146,7 @@ public record StoreSeen(
      * for {@link Timing#REPLICA_RETRY_MS}.
      */
     public boolean takesReplicaAt(int shard, long nowMs) {
-        return hasDiskSpaceAt(nowMs) && isPast(NO_ROOM_FOR_SNAPSHOT + shard, Timing.REPLICA_RETRY_MS, nowMs);
+        return hasDiskSpaceAt(nowMs) && isPast(Alarms.NO_ROOM_FOR_SNAPSHOT + shard, Timing.REPLICA_RETRY_MS, nowMs);
     }
 
     private boolean isPast(String alarm, long forMs, long nowMs) {

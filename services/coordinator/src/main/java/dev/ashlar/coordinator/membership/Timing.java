@@ -29,9 +29,6 @@ public final class Timing {
     /** How long a store gets no replica of a shard after it lacked the disk space for one, in milliseconds. */
     public static final long REPLICA_RETRY_MS = 600_000;
 
-    /** Maximum lag of a replica that is given the leadership, in entries: well below the writes of one second. */
-    public static final long TRANSFER_LAG_ENTRIES_MAX = 5_000;
-
     /** Timeout of a leadership transfer, in milliseconds. */
     public static final long TRANSFER_TIMEOUT_MS = 15_000;
 

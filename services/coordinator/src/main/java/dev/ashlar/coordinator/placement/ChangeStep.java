@@ -26,7 +26,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *   <li>A learner that was never added is dropped only after the leader has reported that no change of members is
  *       pending: an order to add it may still take effect after its timeout.
  *   <li>A change fails when its cause is gone (the silent store is back, the decommission was cancelled), when a step
- *       times out, or when the new replica is lost. It may leave a learner without a change, which {@link Repair} uses
+ *       times out, or when the new replica is lost or damaged.
+ *       It may leave a learner without a change, which {@link Repair} uses
  *       or removes.
  * </ol>
  */
@@ -151,6 +152,9 @@ sealed interface ChangeStep {
             return Optional.empty();
         }
         ReplicaRecord learner = added.get();
+        if (facts.damage(learner).isPresent()) {
+            return Optional.of("the new replica is damaged");
+        }
         Optional<StoreRecord> target = facts.storeOf(learner);
         String name = learner.store().name();
         if (target.filter(store -> store.intent() == Intent.DECOMMISSION).isPresent()) {

@@ -22,7 +22,7 @@ import dev.ashlar.coordinator.state.ShardRecord;
  *
  * <ol>
  *   <li>A transfer starts when the shard has had one leader for {@link Timing#STEADY_MS} and prefers another replica.
- *       That replica follows this leader closely, and its store is steady and ready. Its disk takes writes, as do the
+ *       That replica is a healthy voter, and its store is steady and ready. Its disk takes writes, as do the
  *       disks of a majority ({@link DiskSpace}). No change runs on the shard, fewer than {@link Timing#TRANSFERS_MAX}
  *       transfers run in the cluster, and the shard is not in the backoff after a failed transfer.
  *   <li>A transfer succeeds when the target leads. It fails when another replica leads in a newer term, when the
@@ -96,7 +96,7 @@ public final class LeaderMoves {
                 || state.changeOf(shard.shard()).isPresent()
                 || observed.transferNotBeforeMs().getOrDefault(shard.shard(), Long.MIN_VALUE) > nowMs
                 || !DiskSpace.hasMajority(shard, observed, nowMs)
-                || !mayTakeOver(shard.shard(), target.get(), leader.get(), observed, nowMs)) {
+                || !mayTakeOver(new ShardFacts(state, shard, observed, nowMs), target.get(), observed, nowMs)) {
             return Optional.empty();
         }
         String from = shard.replica(leader.get().replica())
@@ -113,16 +113,13 @@ public final class LeaderMoves {
     }
 
     /** Whether the target can take over at once: writes wait during a transfer. */
-    static boolean mayTakeOver(int shard, ReplicaRecord target, LeaderSeen leader, Observed observed, long nowMs) {
-        Optional<ReplicaReport> report = ReplicaCreation.report(observed, shard, target);
+    static boolean mayTakeOver(ShardFacts facts, ReplicaRecord target, Observed observed, long nowMs) {
+        Optional<ReplicaReport> report = ReplicaCreation.report(observed, facts.shard().shard(), target);
         return target.kind() == ReplicaRecord.Kind.VOTER
                 && observed.store(target.store())
                         .filter(s -> s.steadyAt(nowMs) && s.readiness() != Readiness.STARTING && s.takesWritesAt(nowMs))
                         .isPresent()
-                && report.filter(r -> r.is(ReplicaRole.FOLLOWER)
-                                && r.term() == leader.term()
-                                && r.leaderReplica() == leader.replica()
-                                && leader.commitIndex() - r.appliedIndex() <= Timing.TRANSFER_LAG_ENTRIES_MAX)
-                        .isPresent();
+                && report.filter(r -> r.is(ReplicaRole.FOLLOWER)).isPresent()
+                && facts.isHealthy(target);
     }
 }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 
 import dev.ashlar.common.StoreId;
 import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Intent;
@@ -27,8 +28,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *   <li>A preference stays as long as its store is up and serves, its replica is not damaged, and its disk is not full
  *       or slow while a majority of disks is healthy ({@link DiskSpace}). A restart that is shorter than the down
  *       timeout changes nothing.
- *   <li>A shard whose preferred leader fails these conditions prefers the voter on the steady store with the fewest
- *       preferences.
+ *   <li>A shard whose preferred leader fails these conditions prefers the healthy voter on the steady store with the
+ *       fewest preferences. Among equals it prefers the present leader, which saves a transfer.
  *   <li>While one store has at least two preferences more than another steady store, and a chain of shards connects the
  *       two, the preferences along the chain move by one. Each such step lowers the sum of squares, so balancing ends.
  *       A difference of one starts nothing, so preferences do not go back and forth.
@@ -86,10 +87,19 @@ public final class LeaderSpread {
         for (ShardRecord shard : state.shards().values()) {
             if (!preferred.containsKey(shard.shard())) {
                 voters(shard).stream()
-                        .min(Comparator.<StoreId>comparingInt(load::get).thenComparing(StoreId::toString))
+                        .min(Comparator.<StoreId>comparingInt(load::get)
+                                .thenComparing(store -> !leads(shard, store))
+                                .thenComparing(StoreId::toString))
                         .ifPresent(store -> prefer(shard.shard(), store));
             }
         }
+    }
+
+    private boolean leads(ShardRecord shard, StoreId store) {
+        return new ShardFacts(state, shard, observed, nowMs)
+                .leaderReplica()
+                .filter(leader -> leader.store().equals(store))
+                .isPresent();
     }
 
     private void balance() {
@@ -146,9 +156,9 @@ public final class LeaderSpread {
     }
 
     private List<StoreId> voters(ShardRecord shard) {
-        return shard.replicas().stream()
-                .filter(replica -> replica.kind() == ReplicaRecord.Kind.VOTER
-                        && !observed.isDamaged(shard.shard(), replica.replica()))
+        ShardHealth health = new ShardHealth(state, shard, observed, nowMs);
+        return shard.voters().stream()
+                .filter(voter -> health.settled(voter).isHealthy())
                 .map(ReplicaRecord::store)
                 .filter(store -> steady.contains(store) && !shouldMoveLeadership(shard, store))
                 .toList();

@@ -169,6 +169,9 @@ public final class Repair {
         long removes = leaving.map(ReplicaRecord::replica).orElse(0L);
         if (!shard.learners().isEmpty()) {
             ReplicaRecord learner = shard.learners().getFirst();
+            if (facts.damage(learner).isPresent()) {
+                return facts.damage(learner).map(why -> remove(shard, learner, "it is damaged: " + why));
+            }
             return Optional.of(
                     isUsable(facts, learner)
                                     && !(lacksDiskSpace(shard, learner)

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.coordinator.membership.VoterHealth.Grade;
 import dev.ashlar.common.cluster.ReplicaRole;
-import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.membership.LeaderSeen;
 import dev.ashlar.coordinator.membership.MembersSeen;
 import dev.ashlar.coordinator.membership.Observed;
-import dev.ashlar.coordinator.membership.StoreSeen;
+import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.membership.Timing;
+import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ReplicaRecord;
@@ -21,9 +21,10 @@ import dev.ashlar.coordinator.state.StoreRecord;
 /**
  * State of one shard at one moment, and the rule that protects its quorum.
  *
- * <p>A member is healthy when it follows the present leader closely, is not known to be damaged, and its store is up
- * and not about to stop. The margin of a set of voters is the number of its healthy members minus its quorum. A change
- * of voters is permitted when the new margin is not negative, and not smaller than the present margin or that of a
+ * <p>{@link VoterHealth} defines a healthy member.
+ * The margin of a set of voters is the number of its healthy members minus its quorum. A change
+ * of voters is permitted when a quorum of the new voters stores entries, and the new margin is not
+ * smaller than the present margin or that of a
  * fully replicated shard, whichever is lower. So no order takes a shard below its quorum, or closer to it than faults
  * already have (S7).
  */
@@ -95,46 +96,44 @@ final class ShardFacts {
 
     /** Whether the replica counts towards a quorum. */
     boolean isHealthy(ReplicaRecord replica) {
-        return damage(replica).isEmpty()
-                && isClose(replica, Timing.TRANSFER_LAG_ENTRIES_MAX)
-                && observed.store(replica.store())
-                        .map(StoreSeen::state)
-                        .filter(state -> state == StoreState.UP)
-                        .isPresent();
+        return hasCommitted() && health(replica).isHealthy();
+    }
+
+    private VoterHealth health(ReplicaRecord replica) {
+        return new ShardHealth(state, shard, observed, nowMs).of(replica);
+    }
+
+    /** Whether the shard has a leader, and a commit index to measure lag against. */
+    private boolean hasCommitted() {
+        return leader().filter(leader -> leader.commitIndex() > 0).isPresent();
     }
 
     /** Whether a learner is close enough to the leader to be promoted. */
     boolean isCaughtUp(ReplicaRecord learner) {
-        return isClose(learner, Timing.PROMOTE_LAG_ENTRIES_MAX)
+        return isHealthy(learner)
+                && ReplicaCreation.report(observed, shard.shard(), learner)
+                        .filter(report -> leader().orElseThrow().commitIndex() - report.appliedIndex()
+                                <= Timing.PROMOTE_LAG_ENTRIES_MAX)
+                        .isPresent()
                 && observed.store(learner.store())
                         .filter(seen -> seen.steadyAt(nowMs))
                         .isPresent();
     }
 
-    private boolean isClose(ReplicaRecord replica, long lagEntriesMax) {
-        Optional<LeaderSeen> leader = leader();
-        boolean fresh = observed.store(replica.store())
-                .filter(seen -> seen.freshAt(nowMs))
-                .isPresent();
-        if (leader.isEmpty() || !fresh || !isUp(replica)) {
-            return false;
-        }
-        Optional<ReplicaReport> report = ReplicaCreation.report(observed, shard.shard(), replica);
-        if (leader.get().replica() == replica.replica()) {
-            return report.filter(r -> r.is(ReplicaRole.LEADER)).isPresent();
-        }
-        return report.filter(r -> r.term() == leader.get().term()
-                        && r.leaderReplica() == leader.get().replica()
-                        && leader.get().commitIndex() > 0
-                        && leader.get().commitIndex() - r.appliedIndex() <= lagEntriesMax)
-                .isPresent();
-    }
-
     /** Whether the shard's voters may change to this list. */
     boolean keepsQuorum(List<ReplicaRecord> votersAfter) {
         int full = state.replicasWanted() - quorum(state.replicasWanted());
-        int after = margin(votersAfter);
-        return after >= 0 && after >= Math.min(full, margin(shard.voters()));
+        // A damaged voter that still stores entries carries the quorum while another damaged one is replaced.
+        // Slow voters do so only in a shard that depends on them already, so that it can move to faster disks.
+        Grade present =
+                VoterHealth.majorityGrade(shard.voters().stream().map(this::health).toList());
+        Grade required = present == Grade.SLOW ? Grade.SLOW : Grade.DAMAGED;
+        long storing = votersAfter.stream()
+                .filter(voter -> health(voter).isAtLeast(required))
+                .count();
+        return storing >= quorum(votersAfter.size())
+                && votersAfter.stream().anyMatch(this::isHealthy)
+                && margin(votersAfter) >= Math.min(full, margin(shard.voters()));
     }
 
     private int margin(List<ReplicaRecord> voters) {

@@ -91,7 +91,7 @@ public final class StoreOrders {
         return shard.replica(change.replica())
                 .filter(target -> facts.leader()
                         .filter(leader -> leader.replica() != target.replica())
-                        .filter(leader -> LeaderMoves.mayTakeOver(shard.shard(), target, leader, observed, nowMs))
+                        .filter(leader -> LeaderMoves.mayTakeOver(facts, target, observed, nowMs))
                         .isPresent())
                 .map(target ->
                         new Order(change.id(), OrderType.TRANSFER_LEADER, change.shard(), target.info(), List.of()));

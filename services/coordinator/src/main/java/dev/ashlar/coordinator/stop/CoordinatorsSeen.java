@@ -4,19 +4,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.ashlar.coordinator.membership.VoterHealth;
+
 /**
  * The coordinators' Raft group as its leader sees it. Members are named by process name.
  *
  * @param leader the member that sees this
  * @param members voters of the group
  * @param silent members that have not answered for a while
- * @param lagEntries log entries that each member lacks compared with the leader, by member
+ * @param unhealthy the members that are no healthy voters
  */
-public record CoordinatorsSeen(String leader, List<String> members, List<String> silent, Map<String, Long> lagEntries) {
+public record CoordinatorsSeen(
+        String leader, List<String> members, List<String> silent, Map<String, VoterHealth> unhealthy) {
     public CoordinatorsSeen {
         members = List.copyOf(members);
         silent = List.copyOf(silent);
-        lagEntries = Map.copyOf(lagEntries);
+        unhealthy = Map.copyOf(unhealthy);
+    }
+
+    VoterHealth health(String member, Set<String> stopping) {
+        if (stopping.contains(member)) {
+            return VoterHealth.absent(VoterHealth.Cause.PROCESS, "is stopping");
+        }
+        return silent.contains(member)
+                ? VoterHealth.absent(VoterHealth.Cause.PROCESS, "does not respond")
+                : unhealthy.getOrDefault(member, VoterHealth.HEALTHY);
     }
 
     /** Members other than the leader that answer and were not allowed to stop. */

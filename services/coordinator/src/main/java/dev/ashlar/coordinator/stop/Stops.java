@@ -96,7 +96,7 @@ public final class Stops {
             }
         }
         GateAnswer answer = GateAnswer.of(
-                CoordinatorStop.blockers(seen, coordinatorsSinceMs.keySet(), ledMs, storesGone && asks, name));
+                CoordinatorStop.blockers(seen, coordinatorsSinceMs.keySet(), ledMs, storesGone && asks, name, asks));
         if (asks && answer.reasons().isEmpty()) {
             coordinatorsSinceMs.put(name, nowMs);
         }

@@ -1,18 +1,22 @@
 package dev.ashlar.coordinator.stop;
 
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.membership.LeaderSeen;
 import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.membership.StoreSeen;
 import dev.ashlar.coordinator.membership.Timing;
+import dev.ashlar.coordinator.membership.VoterHealth;
+import dev.ashlar.coordinator.membership.VoterHealth.Cause;
+import dev.ashlar.coordinator.membership.VoterHealth.Grade;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ReplicaRecord;
@@ -23,21 +27,21 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * Rule of the safe stop for stores: a store must not stop while a shard on it would lose its majority (S7).
  *
  * <ol>
- *   <li>Each shard in which the store votes needs a leader and a majority of sound voters on other stores. A sound
- *       voter follows the leader and lacks at most {@link Limits#GATE_LAG_ENTRIES_MAX} entries; its store sends
- *       heartbeats, is not stopping and has been ready for {@link #READY_MS}.
+ *   <li>Each shard in which the store votes needs a leader and a majority of healthy voters
+ *       ({@link VoterHealth}) on other stores, which are not stopping and have been ready for {@link #READY_MS}.
  *   <li>At most one store of a shard stops at a time, even if the shard could spare two.
  *   <li>A shard that is meant to have one or two voters never has a majority without this store, so it does not delay
  *       the stop.
- *   <li>A shard that has no majority even with this store does not delay the stop either: waiting protects nothing and
+ *   <li>A shard that cannot commit even with this store does not delay the stop either: waiting protects nothing and
  *       holds up the repair. For this rule a store counts as gone only after {@link #GONE_MS} of silence. A shard
  *       without a leader for that long has no majority, whichever stores send heartbeats.
  *   <li>A leader that has led for less than {@link #COLLECT_MS} does not know which stops the leader before it allowed,
  *       so it refuses.
+ *   <li>In a shard without a majority of healthy voters, slow or stalled ones may count: see {@link StopQuorum}.
  * </ol>
  *
- * <p>The exceptions 3 and 4 are for a process that has to end, and for which waiting is in vain. The gate asks whether a
- * stop is harmless, so it makes neither.
+ * <p>The exceptions 3, 4 and 6 are for a process that has to end, and for which waiting is in vain. The gate asks whether a
+ * stop is harmless, so it makes none of them.
  */
 public final class StoreStop {
     /** Who asks. */
@@ -123,29 +127,27 @@ public final class StoreStop {
         int wanted = Math.max(voters.size(), state.replicasWanted());
         int majority = voters.size() / 2 + 1;
         Optional<LeaderSeen> leader = observed.leader(shard.shard(), nowMs);
+        // A leader commits with half of an even number of voters. Only an election needs the majority.
+        int serving = leader.isPresent() ? Math.ceilDiv(voters.size(), 2) : majority;
         boolean waitingIsInVain = wanted <= 2
                 || (leader.isEmpty() && leaderlessMs(shard) >= GONE_MS)
-                || voters.stream().filter(voter -> !isGone(shard, voter)).count() < majority;
+                || voters.stream().filter(voter -> !isGone(shard, voter)).count() < serving;
         if (waitingIsInVain && question == Question.STOP) {
             return;
         }
-        List<String> missing = new ArrayList<>();
-        boolean another = false;
-        int sound = 0;
-        for (ReplicaRecord voter : voters) {
-            if (!voter.store().equals(store.id())) {
-                String why = unhealthyReason(shard, voter, leader);
-                sound += why.isEmpty() ? 1 : 0;
-                another |= isStopping(voter.store());
-                if (!why.isEmpty()) {
-                    missing.add(why);
-                }
-            }
-        }
+        Map<StoreId, VoterHealth> health = new LinkedHashMap<>();
+        voters.forEach(voter -> health.put(voter.store(), health(shard, voter)));
+        Grade required = question == Question.STOP ? StopQuorum.requiredGrade(health.values()) : Grade.HEALTHY;
+        health.remove(store.id());
+        List<String> missing = health.entrySet().stream()
+                .filter(other -> !other.getValue().isAtLeast(required))
+                .map(other -> sentence(other.getKey(), other.getValue()))
+                .toList();
+        boolean another = health.keySet().stream().anyMatch(this::isStopping);
         if (leader.isEmpty()) {
             reasons.add(shard.shard(), "no leader");
         }
-        if (sound < majority || another) {
+        if (health.size() - missing.size() < majority || another) {
             missing.forEach(why -> reasons.add(shard.shard(), why));
             if (missing.isEmpty()) {
                 reasons.add(
@@ -199,37 +201,23 @@ public final class StoreStop {
                         .isPresent();
     }
 
-    /** Why a voter does not count as healthy; empty when it does. */
-    private String unhealthyReason(ShardRecord shard, ReplicaRecord voter, Optional<LeaderSeen> leader) {
-        String name = voter.store().name();
-        Optional<StoreRecord> on = state.store(voter.store());
-        if (on.filter(s -> s.presence() == Presence.LOST).isPresent()) {
-            return name + " lost its disk " + voter.store().diskId();
+    /** The health of a voter, which does not count from its permission to stop until clients can reach it again. */
+    private VoterHealth health(ShardRecord shard, ReplicaRecord voter) {
+        boolean lost = state.store(voter.store())
+                .filter(record -> record.presence() == Presence.LOST)
+                .isPresent();
+        if (!lost && isStopping(voter.store())) {
+            return VoterHealth.absent(Cause.PROCESS, "is stopping");
         }
-        if (isStopping(voter.store())) {
-            return name + " is stopping";
-        }
-        Optional<StoreSeen> seen = on.flatMap(record ->
-                observed.store(record.id()).filter(s -> s.incarnation() == record.incarnation() && s.freshAt(nowMs)));
-        if (seen.isEmpty()) {
-            return name + " is down";
-        }
-        if (seen.get().readySinceMs() > nowMs - READY_MS) {
-            return name + " is starting";
-        }
-        Optional<ReplicaReport> report = report(seen.get(), shard, voter);
-        if (report.isEmpty()) {
-            return "the replica on " + name + " does not run";
-        }
-        if (leader.isEmpty()) {
-            return "";
-        }
-        if (report.get().leaderReplica() != leader.get().replica()
-                && report.get().replica() != leader.get().replica()) {
-            return "the replica on " + name + " does not follow the leader";
-        }
-        long lag = leader.get().commitIndex() - report.get().appliedIndex();
-        return lag > Limits.GATE_LAG_ENTRIES_MAX ? "the replica on " + name + " is " + lag + " entries behind" : "";
+        VoterHealth health = new ShardHealth(state, shard, observed, nowMs).of(voter);
+        boolean starting = health.cause() != Cause.PROCESS
+                && observed.store(voter.store()).orElseThrow().readySinceMs() > nowMs - READY_MS;
+        return starting ? VoterHealth.absent(Cause.PROCESS, "is starting") : health;
+    }
+
+    private static String sentence(StoreId store, VoterHealth health) {
+        boolean ofStore = health.cause() == Cause.PROCESS || health.cause() == Cause.DISK;
+        return (ofStore ? "" : "the replica on ") + store.name() + " " + health.reason();
     }
 
     private static Optional<ReplicaReport> report(StoreSeen seen, ShardRecord shard, ReplicaRecord voter) {

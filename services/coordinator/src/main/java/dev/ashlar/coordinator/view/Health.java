@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -13,11 +14,11 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.membership.LeaderSeen;
 import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.membership.StoreSeen;
 import dev.ashlar.coordinator.membership.Timing;
-import dev.ashlar.coordinator.placement.ReplicaCreation;
+import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.coordinator.state.ClusterState;
-import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ReplicaRecord;
 import dev.ashlar.coordinator.state.ShardRecord;
 import dev.ashlar.coordinator.state.StoreRecord;
@@ -28,15 +29,15 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * <ol>
  *   <li>{@code unavailable}: some keys can be neither read nor written, because the shards are not placed yet or a
  *       shard has no leader.
- *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, starts, stops, lags
- *       behind or has an alarm. Also while a new leading coordinator is still collecting heartbeats.
+ *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, starts, stops, has an
+ *       alarm or is no healthy voter ({@link VoterHealth}). Also while a new leading coordinator is still collecting heartbeats.
  *   <li>{@code ok}: none of this.
  * </ol>
  *
  * @param word ok, degraded or unavailable
  */
 public record Health(String word, List<String> problems) {
-    private static final long LAG_ENTRIES_MAX = 10_000;
+    private static final Set<Phase> RUNNING = Set.of(Phase.CATCHING_UP, Phase.SERVING, Phase.WAITING_TO_STOP);
     private static final String COLLECTING = "the new leading coordinator is still collecting heartbeats";
 
     /** The health as the leading coordinator determines it. */
@@ -61,7 +62,7 @@ public record Health(String word, List<String> problems) {
                         "shard " + shard.shard() + " has " + voters + " of " + state.replicasWanted() + " replicas");
             }
             for (ReplicaRecord replica : shard.replicas()) {
-                replica(state, observed, shard, replica, leader, nowMs).ifPresent(problems::add);
+                replica(new ShardHealth(state, shard, observed, nowMs), replica).ifPresent(problems::add);
                 damage(observed, shard, replica).ifPresent(problems::add);
             }
         }
@@ -91,6 +92,31 @@ public record Health(String word, List<String> problems) {
                         .ifPresent(more::add);
             }
         }
+        return plus(more);
+    }
+
+    /**
+     * This health with a problem for each running coordinator that has an alarm or is no healthy voter.
+     *
+     * @param unhealthy by name, as is {@code alarms}
+     */
+    public Health withVoters(
+            List<CoordinatorInfo> coordinators, Map<String, VoterHealth> unhealthy, Map<String, List<String>> alarms) {
+        List<String> more = new ArrayList<>();
+        for (CoordinatorInfo coordinator : coordinators) {
+            if (!coordinator.silent() && RUNNING.contains(Phase.of(coordinator.phase()))) {
+                String who = coordinator.name() + " (coordinator)";
+                alarms.getOrDefault(coordinator.name(), List.of()).forEach(alarm -> more.add(who + ": " + alarm));
+                VoterHealth health = unhealthy.getOrDefault(coordinator.name(), VoterHealth.HEALTHY);
+                if (!isCollecting() && needsOwnLine(health)) {
+                    more.add(who + " " + health.reason());
+                }
+            }
+        }
+        return plus(more);
+    }
+
+    private Health plus(List<String> more) {
         if (more.isEmpty()) {
             return this;
         }
@@ -108,15 +134,9 @@ public record Health(String word, List<String> problems) {
         Pattern expected = Pattern.compile(String.join(
                 "|",
                 COLLECTING,
-                name + " (is (down|stopping|starting|catching up)|waits to stop|\\(coordinator\\) does not respond).*",
+                name + " (is (down|stopping|starting|catching up)|waits to stop|\\(coordinator\\) ).*",
                 "shard \\d+: the replica on " + name + " (does not run|is \\d+ entries behind)"));
         return problems.stream().allMatch(expected.asMatchPredicate());
-    }
-
-    /** Whether the replica of a shard on a store is missing, damaged or far behind. */
-    boolean hasProblemWith(int shard, String store) {
-        String replica = replicaName(shard, store) + " ";
-        return problems.stream().anyMatch(problem -> problem.startsWith(replica));
     }
 
     /** Whether the leading coordinator is too new to know the problems. */
@@ -177,31 +197,18 @@ public record Health(String word, List<String> problems) {
         }
     }
 
-    private static Optional<String> replica(
-            ClusterState state,
-            Observed observed,
-            ShardRecord shard,
-            ReplicaRecord replica,
-            Optional<LeaderSeen> leader,
-            long nowMs) {
-        boolean heard = state.store(replica.store())
-                        .filter(store -> store.presence() == Presence.UP)
-                        .isPresent()
-                && observed.store(replica.store()).filter(s -> s.freshAt(nowMs)).isPresent();
-        String where = replicaName(shard.shard(), replica.store().name());
+    private static Optional<String> replica(ShardHealth shard, ReplicaRecord replica) {
+        String where = replicaName(shard.shard().shard(), replica.store().name());
         if (!replica.created()) {
             return Optional.of(where + " does not exist yet");
         }
-        if (!heard) {
-            return Optional.empty(); // The problem of the store is reported instead.
-        }
-        if (!ReplicaCreation.isReported(observed, shard.shard(), replica)) {
-            return Optional.of(where + " does not run");
-        }
-        long applied = observed.store(replica.store())
-                .map(seen -> seen.replicas().get(shard.shard()).appliedIndex())
-                .orElse(0L);
-        long lag = leader.map(LeaderSeen::commitIndex).orElse(0L) - applied;
-        return lag > LAG_ENTRIES_MAX ? Optional.of(where + " is " + lag + " entries behind") : Optional.empty();
+        VoterHealth health = shard.settled(replica);
+        boolean joins = replica.kind() == ReplicaRecord.Kind.LEARNER && health.cause() == VoterHealth.Cause.REPLICATION;
+        return needsOwnLine(health) && !joins ? Optional.of(where + " " + health.reason()) : Optional.empty();
+    }
+
+    /** Whether a voter has a fault that no line about its process, an alarm or damage names. */
+    private static boolean needsOwnLine(VoterHealth health) {
+        return health.cause() == VoterHealth.Cause.REPLICA || health.cause() == VoterHealth.Cause.REPLICATION;
     }
 }

@@ -8,35 +8,35 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
-import dev.ashlar.common.cluster.ReplicaInfo;
-import dev.ashlar.common.cluster.ReplicaKind;
 import dev.ashlar.common.cluster.RolloutTarget;
-import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.StoreState;
+import dev.ashlar.coordinator.membership.ShardHealth;
+import dev.ashlar.coordinator.state.ClusterState;
+import dev.ashlar.coordinator.state.ReplicaRecord;
+import dev.ashlar.coordinator.state.ShardRecord;
 
 /**
- * Builds the {@link ClusterSummary}, such as "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. One store may
- * fail."
+ * Builds the {@link ClusterSummary}, such as "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. Tolerates one
+ * store failure."
  */
 public final class Summaries {
     private Summaries() {}
 
     public static ClusterSummary of(
-            List<ShardInfo> shards,
+            ClusterState state,
             List<StoreInfo> stores,
             List<CoordinatorInfo> coordinators,
             Health health,
             StorePhases phases) {
-        if (shards.isEmpty()) {
+        if (state.shards().isEmpty()) {
             return ClusterSummary.NONE;
         }
         PlannedRestarts restarts = PlannedRestarts.of(stores, coordinators, phases.journal(), phases.wallMs());
-        int tolerance = health.isCollecting() ? -1 : faultTolerance(shards, stores, health);
+        int tolerance = health.isCollecting() ? -1 : faultTolerance(state, stores, phases);
         Map<Boolean, List<String>> leaving = restarts.onTime().stream()
                 .collect(Collectors.partitioningBy(name -> stores.stream()
                         .anyMatch(store -> store.name().equals(name) && isLeaving(store, phases.rollout()))));
@@ -91,23 +91,19 @@ public final class Summaries {
     }
 
     /** The healthy voters beyond a majority, in the shard that has the fewest. */
-    private static int faultTolerance(List<ShardInfo> shards, List<StoreInfo> stores, Health health) {
+    private static int faultTolerance(ClusterState state, List<StoreInfo> stores, StorePhases phases) {
         Set<String> serving = stores.stream()
                 .filter(store ->
                         Phase.of(store.phase()) == Phase.SERVING || Phase.of(store.phase()) == Phase.WAITING_TO_STOP)
-                .filter(store -> !store.alarms().contains("disk_full"))
                 .map(store -> store.name() + "." + store.diskId())
                 .collect(Collectors.toSet());
         int fewest = Integer.MAX_VALUE;
-        for (ShardInfo shard : shards) {
-            List<String> voters = shard.replicas().stream()
-                    .filter(replica -> replica.kind().equals(ReplicaKind.VOTER.word()))
-                    .map(ReplicaInfo::store)
-                    .toList();
+        for (ShardRecord shard : state.shards().values()) {
+            ShardHealth health = new ShardHealth(state, shard, phases.observed(), phases.nowMs());
+            List<ReplicaRecord> voters = shard.voters();
             long healthy = voters.stream()
-                    .filter(store -> serving.contains(store)
-                            && !health.hasProblemWith(
-                                    shard.shard(), StoreId.parse(store).name()))
+                    .filter(voter -> serving.contains(voter.store().toString())
+                            && health.settled(voter).isHealthy())
                     .count();
             fewest = Math.min(fewest, (int) healthy - (voters.size() / 2 + 1));
         }
@@ -117,9 +113,9 @@ public final class Summaries {
     private static String toleranceText(int stores) {
         return switch (stores) {
             case -1 -> "The fault tolerance is not known yet.";
-            case 0 -> "No store may fail.";
-            case 1 -> "One store may fail.";
-            default -> stores + " stores may fail.";
+            case 0 -> "Another failure loses the quorum.";
+            case 1 -> "Tolerates one store failure.";
+            default -> "Tolerates " + stores + " store failures.";
         };
     }
 

@@ -94,7 +94,7 @@ class FinalizeChecksTest {
 
     private static StoreSeen reporting(String role, String migration) {
         ReplicaReport replica =
-                new ReplicaReport(0, 1, role, 1, 1, 9, 9, 0, 9, 1, List.of(), new ShardFormat(3, migration));
+                new ReplicaReport(0, 1, role, 1, 1, 9, 9, 0, 9, 1, List.of(), new ShardFormat(3, migration), null);
         return new StoreSeen(1, 0, 0, StoreState.UP, Map.of(0, replica), List.of(), 0, 0);
     }
 

@@ -2,8 +2,13 @@ package dev.ashlar.coordinator.stop;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Test;
+
+import dev.ashlar.common.cluster.Alarms;
+import dev.ashlar.coordinator.membership.VoterHealth;
 
 import static dev.ashlar.coordinator.Fixtures.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,8 +28,24 @@ class CoordinatorStopTest {
         assertThat(ask(silent, "coordinator-0")).containsExactly("coordinator-1 does not respond");
         assertThat(ask(silent, "coordinator-1")).isEmpty();
         CoordinatorsSeen behind =
-                new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of("coordinator-2", 5_001L));
+                new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)));
         assertThat(ask(behind, "coordinator-1")).containsExactly("coordinator-2 is 5001 entries behind");
+    }
+
+    @Test
+    void aSickDiskHoldsTheStopOfTheOthersUnlessAllAreSick() {
+        VoterHealth slow = VoterHealth.HEALTHY.withAlarms(List.of(Alarms.DISK_SLOW), 0);
+        CoordinatorsSeen one = new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of("coordinator-1", slow));
+        CoordinatorsSeen all = new CoordinatorsSeen(
+                "coordinator-0", THREE, List.of(), THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)));
+
+        assertThat(CoordinatorStop.blockers(one, Set.of(), LED_MS, false, "coordinator-2", true))
+                .containsExactly("coordinator-1 has a slow disk");
+        assertThat(CoordinatorStop.blockers(one, Set.of(), LED_MS, false, "coordinator-1", true))
+                .isEmpty();
+        assertThat(CoordinatorStop.blockers(all, Set.of(), LED_MS, false, "coordinator-2", true))
+                .isEmpty();
+        assertThat(ask(all, "coordinator-2")).as("the gate").hasSize(2);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Set;
 
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.HeartbeatRequest;
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.membership.Observed;
@@ -32,6 +33,17 @@ final class Scene {
     final Map<String, Long> lagEntries = new HashMap<>();
     final Set<String> notRunning = new HashSet<>();
     final Set<Integer> leaderless = new HashSet<>();
+    final Map<String, List<String>> alarms = new HashMap<>();
+    /** Stores whose replicas know no leader. */
+    final Set<String> cutOff = new HashSet<>();
+
+    /** Whether leaders report the following evidence, as they do after release 0.3.0. */
+    boolean evidence;
+
+    final Map<String, Long> silentToLeaderMs = new HashMap<>();
+    final Map<String, Long> unstoredMs = new HashMap<>();
+    final Set<String> unconfirmed = new HashSet<>();
+
     long leadingSinceMs = 0;
     final Stops stops = new Stops();
 
@@ -86,7 +98,7 @@ final class Scene {
                 word.getOrDefault(name, "up"),
                 reports,
                 List.of(),
-                List.of(),
+                alarms.getOrDefault(name, List.of()),
                 0,
                 0,
                 readiness.getOrDefault(name, "ready"),
@@ -94,12 +106,36 @@ final class Scene {
     }
 
     private ReplicaReport report(ShardRecord shard, ReplicaRecord replica) {
-        long leader = leaderless.contains(shard.shard())
+        long leader = leaderless.contains(shard.shard()) || cutOff.contains(replica.store().name())
                 ? 0
                 : shard.replicas().getFirst().replica();
         long applied = 100_000 - lagEntries.getOrDefault(replica.store().name(), 0L);
         String role = leader == replica.replica() ? "leader" : "follower";
+        List<MemberProgress> progress = leader == replica.replica()
+                ? shard.replicas().stream().map(this::progress).toList()
+                : List.of();
         return new ReplicaReport(
-                shard.shard(), replica.replica(), role, 5, leader, 100_000, applied, 0, 7, 0, List.of());
+                shard.shard(),
+                replica.replica(),
+                role,
+                5,
+                leader,
+                100_000,
+                applied,
+                100_000 - applied,
+                7,
+                0,
+                shard.replicas().stream().map(ReplicaRecord::info).toList(),
+                null,
+                evidence ? progress : null);
+    }
+
+    private MemberProgress progress(ReplicaRecord replica) {
+        String name = replica.store().name();
+        return new MemberProgress(
+                replica.replica(),
+                !unconfirmed.contains(name),
+                silentToLeaderMs.getOrDefault(name, 0L),
+                unstoredMs.getOrDefault(name, 0L));
     }
 }

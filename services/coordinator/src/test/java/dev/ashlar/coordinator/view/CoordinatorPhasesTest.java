@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.view;
 
+import java.util.List;
 import java.util.Optional;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +37,7 @@ class CoordinatorPhasesTest {
             long permitted,
             Phase phase,
             String reason) {
-        ProcessReport report = new ProcessReport("1", NOW - started * 1_000, reported, "", "");
+        ProcessReport report = new ProcessReport("1", NOW - started * 1_000, reported, "", "", List.of());
 
         PhaseAndReason shown = CoordinatorPhases.of(
                 Optional.of(new CoordinatorPhases.Heard(report, heard * 1_000, missed)), NOW - permitted * 1_000, NOW);

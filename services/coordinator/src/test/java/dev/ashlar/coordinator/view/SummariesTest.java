@@ -50,14 +50,14 @@ class SummariesTest {
 
     @Test
     void aPartitionedRolloutIsProgressAndThenAPause() {
-        assertThat(summary(0)).isEqualTo(new ClusterSummary("One store may fail.", false, 1));
+        assertThat(summary(0)).isEqualTo(new ClusterSummary("Tolerates one store failure.", false, 1));
 
         target = new RolloutTarget(7, "1.2.0", 3, 2, 0, true);
         beat("store-2", "ready");
         event(EventKinds.STORE_STOPPED, "store-2");
         assertThat(summary(0))
                 .isEqualTo(new ClusterSummary(
-                        "Rolling out 1.2.0: 0 of 3 stores. store-2 is restarting. No store may fail.", true, 0));
+                        "Rolling out 1.2.0: 0 of 3 stores. store-2 is restarting. Another failure loses the quorum.", true, 0));
 
         start("store-2", "1.2.0");
         assertThat(summary(0).progressing()).isTrue();
@@ -67,7 +67,7 @@ class SummariesTest {
         beat("store-2", "ready");
         assertThat(summary(0))
                 .isEqualTo(new ClusterSummary(
-                        "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. One store may fail.", false, 1));
+                        "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. Tolerates one store failure.", false, 1));
 
         target = new RolloutTarget(8, "1.1.0", 3, 0, 2, false);
         beat("store-1", "ready");
@@ -81,7 +81,7 @@ class SummariesTest {
         target = new RolloutTarget(7, "stable", 3, 0, 3, false);
         beat("store-2", "ready");
 
-        assertThat(summary(0).text()).isEqualTo("One store may fail.");
+        assertThat(summary(0).text()).isEqualTo("Tolerates one store failure.");
     }
 
     @Test
@@ -89,7 +89,7 @@ class SummariesTest {
         start("store-2", "1.2.0");
         beat("store-2", "ready");
 
-        assertThat(summary(0).text()).isEqualTo("Stores: 2 on 1.1.0, 1 on 1.2.0. One store may fail.");
+        assertThat(summary(0).text()).isEqualTo("Stores: 2 on 1.1.0, 1 on 1.2.0. Tolerates one store failure.");
     }
 
     @Test
@@ -98,7 +98,7 @@ class SummariesTest {
 
         assertThat(summary(PlannedRestarts.OVERDUE_MS - 1).progressing()).isTrue();
         assertThat(summary(PlannedRestarts.OVERDUE_MS))
-                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. No store may fail.", false, 0));
+                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. Another failure loses the quorum.", false, 0));
     }
 
     @Test
@@ -107,7 +107,7 @@ class SummariesTest {
 
         assertThat(summary(PlannedRestarts.OVERDUE_MS - 1).progressing()).isTrue();
         assertThat(summary(PlannedRestarts.OVERDUE_MS))
-                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. No store may fail.", false, 0));
+                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. Another failure loses the quorum.", false, 0));
     }
 
     @Test
@@ -129,7 +129,7 @@ class SummariesTest {
         event(EventKinds.STORE_CRASHED, "store-2");
         beat("store-2", "starting");
 
-        assertThat(summary(0)).isEqualTo(new ClusterSummary("No store may fail.", false, 0));
+        assertThat(summary(0)).isEqualTo(new ClusterSummary("Another failure loses the quorum.", false, 0));
     }
 
     @Test
@@ -145,7 +145,7 @@ class SummariesTest {
     void aCoordinatorsRestartIsProgressOnlyIfItWasPlanned() {
         journal.append(List.of(new Event(journal.newestId() + 1, WALL, EventKinds.COORDINATOR_STOPPING, "c-1", "")));
         coordinators = List.of(new CoordinatorInfo("c-1", "", false, false, "", 1, "down", Phase.PLANNED_STOP));
-        assertThat(summary(0)).isEqualTo(new ClusterSummary("c-1 is restarting. One store may fail.", true, 1));
+        assertThat(summary(0)).isEqualTo(new ClusterSummary("c-1 is restarting. Tolerates one store failure.", true, 1));
 
         coordinators = List.of(new CoordinatorInfo("c-1", "", false, false, "", 1, "down", ""));
         assertThat(summary(0).progressing()).isFalse();
@@ -197,6 +197,6 @@ class SummariesTest {
         StorePhases phases = new StorePhases(observed, journal, Map.of(), Map.of(), NOW, WALL + msAfterEvents);
         List<StoreInfo> stores = ClusterViews.stores(state, phases);
         Health health = Health.of(state, observed, List.of(), NOW).with(stores, coordinators);
-        return Summaries.of(ClusterViews.shards(state, observed, NOW), stores, coordinators, health, phases);
+        return Summaries.of(state, stores, coordinators, health, phases);
     }
 }

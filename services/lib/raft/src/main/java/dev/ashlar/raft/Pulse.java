@@ -1,5 +1,9 @@
 package dev.ashlar.raft;
 
+import java.util.Optional;
+
+import dev.ashlar.common.cluster.Alarms;
+
 /**
  * Health figures of a process's engine. Maximum values cover the last one to two minutes.
  *
@@ -9,10 +13,21 @@ package dev.ashlar.raft;
  * @param longestSyncMs the longest fdatasync of the log, including one that has not returned yet
  * @param diskSlow whether a sync takes as long as an election timeout, or did a few seconds ago. The process then gives
  *     up the leadership of every group that another replica can lead
+ * @param diskDegraded whether syncs have been slow for seconds, without {@code diskSlow}. The process then gives up
+ *     the leadership of every group whose other voters are much faster
  */
-public record Pulse(long silenceMs, long slowTurns, long longestTurnMs, long longestSyncMs, boolean diskSlow) {
+public record Pulse(
+        long silenceMs, long slowTurns, long longestTurnMs, long longestSyncMs, boolean diskSlow, boolean diskDegraded) {
     /** Longer than any pause of a working disk or of a machine that still serves requests. */
     private static final long SILENCE_MS_MAX = 60_000;
+
+    /** The alarm about the speed of the disk, if one is raised. */
+    public Optional<String> diskAlarm() {
+        if (diskSlow) {
+            return Optional.of(Alarms.DISK_SLOW);
+        }
+        return diskDegraded ? Optional.of(Alarms.DISK_DEGRADED) : Optional.empty();
+    }
 
     /** Whether the engine still takes turns. If not, only a restart of the process helps. */
     public boolean isAlive() {

@@ -1,8 +1,11 @@
 package dev.ashlar.raft;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+
+import dev.ashlar.common.cluster.MemberProgress;
 
 /** One replica of a Raft group. All methods may be called from any thread and return at once. */
 public interface ReplicatedGroup {
@@ -16,6 +19,9 @@ public interface ReplicatedGroup {
 
     /** The newest status, never older than the last turn of the engine. */
     GroupStatus status();
+
+    /** What this leader knew of each member at its last heartbeat. Empty on a follower, and before that heartbeat. */
+    List<MemberProgress> progress();
 
     /** Number of terms whose leader this replica has learned since it started, the first one included. */
     long leaderChanges();

@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+
+import io.quarkus.runtime.Quarkus;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-
-import io.quarkus.runtime.Quarkus;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.EventKinds;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.RegisterRequest;
@@ -300,14 +301,12 @@ public class StoreNode {
     private StoreStats stats() {
         List<String> alarms = new ArrayList<>();
         if (replicas.diskFull()) {
-            alarms.add("disk_full");
+            alarms.add(Alarms.DISK_FULL);
         }
-        if (replicas.pulse().filter(Pulse::diskSlow).isPresent()) {
-            alarms.add("disk_slow");
-        }
+        replicas.pulse().flatMap(Pulse::diskAlarm).ifPresent(alarms::add);
         replicas.all().stream()
                 .filter(replica -> replica.group().lacksDiskSpace())
-                .forEach(replica -> alarms.add("no_room_for_snapshot:" + replica.shard()));
+                .forEach(replica -> alarms.add(Alarms.NO_ROOM_FOR_SNAPSHOT + replica.shard()));
         replicas.problems().forEach((shard, problem) -> alarms.add("replica_unusable:" + shard));
         replicas.damaged().keySet().forEach(shard -> alarms.add("replica_damaged:" + shard));
         return new StoreStats(

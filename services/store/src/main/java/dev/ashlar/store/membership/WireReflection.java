@@ -12,6 +12,7 @@ import dev.ashlar.common.cluster.Event;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.RegisterRequest;
@@ -49,6 +50,7 @@ import dev.ashlar.common.cluster.Timeline;
             ReplicaCheck.class,
             ReplicaInfo.class,
             ReplicaReport.class,
+            MemberProgress.class,
             RolloutTarget.class,
             ArchiveStatus.class,
             ShardFormat.class,

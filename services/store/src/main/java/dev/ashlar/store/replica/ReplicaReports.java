@@ -29,7 +29,8 @@ public final class ReplicaReports {
                 replica.kv().revision(),
                 status.membersIndex(),
                 members(status),
-                data);
+                data,
+                replica.group().progress());
     }
 
     public static List<ReplicaInfo> members(GroupStatus status) {

@@ -1,8 +1,10 @@
 package dev.ashlar.store.replica;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommittedLog;
 import dev.ashlar.raft.Member;
@@ -11,6 +13,11 @@ import dev.ashlar.raft.SnapshotFiles;
 
 /** Group of which a test implements only a part; operations that it does not expect throw. */
 public interface PartialGroup extends ReplicatedGroup {
+    @Override
+    default List<MemberProgress> progress() {
+        return List.of();
+    }
+
     @Override
     default void submit(Command command) {
         throw new UnsupportedOperationException();

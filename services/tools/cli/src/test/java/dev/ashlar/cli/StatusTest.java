@@ -59,6 +59,15 @@ class StatusTest {
     }
 
     @Test
+    void aSilentStoreIsDownBeforeTheCoordinatorsHaveAgreedOnIt() {
+        String view = CLUSTER.replace("\"state\":\"down\"", "\"state\":\"up\",\"phase\":\"down\"");
+
+        try (FakeStore frozen = new FakeStore().answers(200, view)) {
+            assertThat(Ran.ashlar("status", "-e", frozen.url()).out()).contains("\nstore-0  up ", "\nstore-1  down ");
+        }
+    }
+
+    @Test
     void aSummaryMovesNoLineAndPassesForNoRow() {
         String plain = Ran.ashlar("status", "-e", store.url()).out();
         String view = CLUSTER.replace("\"stores\":", "\"summary\":{\"text\":\"store-1 is restarting.\"},\"stores\":");

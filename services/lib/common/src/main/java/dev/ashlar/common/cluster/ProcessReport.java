@@ -1,18 +1,23 @@
 package dev.ashlar.common.cluster;
 
+import java.util.List;
+
 /**
  * What a coordinator reports of its own process.
  *
  * @param phase the word of a {@link Phase}
  * @param crash how the previous process on its disk ended; empty after a planned stop
+ * @param alarms see {@link Alarms}
  */
-public record ProcessReport(String version, long incarnation, String phase, String phaseReason, String crash) {
+public record ProcessReport(
+        String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms) {
     /** Of an older version, which reports only that it runs. */
-    public static final ProcessReport UNKNOWN = new ProcessReport("", 0, Phase.SERVING.word(), "", "");
+    public static final ProcessReport UNKNOWN = new ProcessReport("", 0, Phase.SERVING.word(), "", "", List.of());
 
     public ProcessReport {
         version = version == null ? "" : version;
         phaseReason = phaseReason == null ? "" : phaseReason;
         crash = crash == null ? "" : crash;
+        alarms = alarms == null ? List.of() : List.copyOf(alarms);
     }
 }

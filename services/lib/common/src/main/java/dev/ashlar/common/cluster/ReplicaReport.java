@@ -6,6 +6,8 @@ import java.util.List;
  * Status of one replica, as reported by its store. {@code role} is the word of a {@link ReplicaRole};
  * {@code leaderReplica} is 0 when no leader is known; {@code lagEntries} is the number of committed entries not yet
  * applied; {@code members} is the membership that this replica has applied.
+ *
+ * @param progress on the leader, its evidence of each member; null from release 0.3.0 and earlier
  */
 public record ReplicaReport(
         int shard,
@@ -19,7 +21,8 @@ public record ReplicaReport(
         long revision,
         long membersIndex,
         List<ReplicaInfo> members,
-        ShardFormat data) {
+        ShardFormat data,
+        List<MemberProgress> progress) {
     public ReplicaReport {
         data = data == null ? ShardFormat.UNKNOWN : data;
     }
@@ -49,6 +52,7 @@ public record ReplicaReport(
                 revision,
                 membersIndex,
                 members,
+                null,
                 null);
     }
 

@@ -5,5 +5,7 @@ public enum ReplicaRole implements Word {
     LEADER,
     FOLLOWER,
     CANDIDATE,
-    LEARNER
+    LEARNER,
+    /** Stopped by a fault, or being deleted. */
+    STOPPED
 }

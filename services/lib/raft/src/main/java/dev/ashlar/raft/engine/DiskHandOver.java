@@ -4,8 +4,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
@@ -17,7 +19,7 @@ import dev.ashlar.raft.wire.Endpoint;
 import dev.ashlar.raft.wire.Operation;
 
 /**
- * Transfers the leadership away from a leader whose disk hangs, to a voter whose disk responds.
+ * Transfers the leadership away from a leader whose disk hangs or is degraded, to a voter with a better disk.
  *
  * <ol>
  *   <li>A leader proposes nothing while a sync runs, but its heartbeats need no disk. Without this class it would stay
@@ -27,6 +29,8 @@ import dev.ashlar.raft.wire.Operation;
  *       not need the local disk.
  *   <li>When fewer have confirmed it, no other leader could write either. This replica stays leader, so that reads
  *       continue.
+ *   <li>A leader with a degraded disk ({@link DiskSpeed}) also demands that those voters confirm {@link #FAST_PROBES}
+ *       probes in a row {@link #TIMES_FASTER} times faster than its own sync. Equally slow disks never pass that test.
  * </ol>
  *
  * <p>Engine thread only.
@@ -34,7 +38,14 @@ import dev.ashlar.raft.wire.Operation;
 final class DiskHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(DiskHandOver.class);
     private static final long UNKNOWN = Long.MAX_VALUE;
+    private static final int FAST_PROBES = 3;
+    private static final int TIMES_FASTER = 4;
+    /** Delay of the next comparison after the followers were not faster. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** Delay of the next comparison after a transfer. A coordinator of 0.3.0 moves the leadership back within seconds. */
+    private static final long COOLDOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Engine engine;
     private final Leadership leadership;
     private final Set<RaftEndpoint> refused = new HashSet<>();
     private RaftNodeImpl node;
@@ -46,7 +57,13 @@ final class DiskHandOver {
 
     private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
 
-    DiskHandOver(Leadership leadership) {
+    private int fastProbes;
+    private boolean comparing;
+    private long compareAtNanos;
+
+    DiskHandOver(Engine engine, Leadership leadership) {
+        this.engine = engine;
+        this.compareAtNanos = engine.clockNanos();
         this.leadership = leadership;
     }
 
@@ -80,12 +97,59 @@ final class DiskHandOver {
             probe();
             return;
         }
-        List<RaftEndpoint> confirmed = raft.remoteVotingMembers().stream()
-                .filter(voter -> raft.leaderState().getFollowerState(voter).matchIndex() >= probeIndex)
-                .toList();
+        List<RaftEndpoint> confirmed = votersWith(probeIndex);
         if (confirmed.size() >= needed) {
-            handOver(confirmed, nowNanos);
+            handOver(confirmed, "hangs", nowNanos);
         }
+    }
+
+    /** Called with each heartbeat while the disk is degraded. */
+    void checkDegraded() {
+        RaftState raft = node.state();
+        if (!mayHandOver()
+                || comparing
+                || engine.now() - compareAtNanos < 0
+                || engine.log().full()
+                || raft.remoteVotingMembers().size() < raft.leaderElectionQuorumSize()) {
+            return;
+        }
+        // Without this condition, probes would pile up while the followers store nothing.
+        if (raft.log().lastLogOrSnapshotIndex() - raft.commitIndex() > CommandQueue.IN_FLIGHT_MAX) {
+            return;
+        }
+        comparing = true;
+        long index = raft.log().lastLogOrSnapshotIndex() + 1;
+        var unused = node.replicate(new Operation.NewTerm());
+        engine.schedule(engine.diskSpeed().slowSyncNanos() / TIMES_FASTER, () -> compare(index));
+    }
+
+    private void compare(long index) {
+        comparing = false;
+        List<RaftEndpoint> confirmed = mayHandOver() ? votersWith(index) : List.of();
+        if (confirmed.size() < node.state().leaderElectionQuorumSize()) {
+            fastProbes = 0;
+            compareAtNanos = engine.now() + RETRY_NANOS;
+        } else if (++fastProbes == FAST_PROBES) {
+            fastProbes = 0;
+            handOver(confirmed, "is much slower than those of the followers", engine.now());
+            var unused = transfer.whenComplete(
+                    (_, error) -> compareAtNanos = engine.now() + (error == null ? COOLDOWN_NANOS : RETRY_NANOS));
+        }
+    }
+
+    private boolean mayHandOver() {
+        return node.state().role() == RaftRole.LEADER
+                && node.getStatus() == RaftNodeStatus.ACTIVE
+                && transfer.isDone()
+                && !leadership.isTransferring();
+    }
+
+    /** The other voters that have stored the log up to an index. */
+    private List<RaftEndpoint> votersWith(long index) {
+        RaftState raft = node.state();
+        return raft.remoteVotingMembers().stream()
+                .filter(voter -> raft.leaderState().getFollowerState(voter).matchIndex() >= index)
+                .toList();
     }
 
     private void probe() {
@@ -99,7 +163,7 @@ final class DiskHandOver {
         });
     }
 
-    private void handOver(List<RaftEndpoint> confirmed, long nowNanos) {
+    private void handOver(List<RaftEndpoint> confirmed, String fault, long nowNanos) {
         if (refused.containsAll(confirmed)) {
             refused.clear();
         }
@@ -110,9 +174,10 @@ final class DiskHandOver {
         refused.add(target);
         Member successor = Endpoint.memberOf(target);
         LOG.warn(
-                "group {}: the disk of {} hangs; transferring the leadership to {}",
+                "group {}: the disk of {} {}; transferring the leadership to {}",
                 node.getGroupId(),
                 Endpoint.memberOf(node.getLocalEndpoint()),
+                fault,
                 successor);
         transfer = new CompletableFuture<>();
         leadership.transfer(successor, nowNanos, transfer);

@@ -82,6 +82,8 @@ final class Engine {
      */
     private final RecentMaximum recentSyncs;
 
+    private final DiskSpeed diskSpeed;
+
     private long nowNanos;
     private volatile LongConsumer syncListener = nanos -> {};
     private long syncNumber = 1;
@@ -104,6 +106,7 @@ final class Engine {
         this.followerTimeout = new FollowerTimeout(watch::awakeNanos);
         this.syncs = new RecentMaximum(Duration.ofMinutes(1), nowNanos);
         this.recentSyncs = new RecentMaximum(Duration.ofSeconds(5), nowNanos);
+        this.diskSpeed = new DiskSpeed(nowNanos);
     }
 
     // ---- any thread
@@ -132,12 +135,14 @@ final class Engine {
     /** Health figures; {@code slowSyncNanos} is the duration from which a sync counts as slow. */
     Pulse pulse(long slowSyncNanos) {
         long now = clock.getAsLong();
+        boolean diskSlow = recentSyncs.at(now) >= slowSyncNanos;
         return new Pulse(
                 TimeUnit.NANOSECONDS.toMillis(watch.silenceNanos(now)),
                 watch.slowTurns(),
                 TimeUnit.NANOSECONDS.toMillis(watch.longestNanos(now)),
                 TimeUnit.NANOSECONDS.toMillis(syncs.at(now)),
-                recentSyncs.at(now) >= slowSyncNanos);
+                diskSlow,
+                !diskSlow && diskSpeed.isAlarmed(now));
     }
 
     void onSync(LongConsumer listener) {
@@ -274,6 +279,16 @@ final class Engine {
         syncer.start(log.seal(), failure -> post(() -> synced(sealed, failure, completions)));
     }
 
+    /** Syncs an idle log now and then, so that a sick disk is found before a write or a stop depends on it. */
+    void probeDisk() {
+        if (!syncing && !log.hasPending() && !log.full() && fault.isEmpty() && diskSpeed.needsProbe(nowNanos)) {
+            long sealed = syncNumber++;
+            syncing = true;
+            syncBeganNanos = watch.awakeNanos();
+            syncer.start(log.probe(), failure -> post(() -> synced(sealed, failure, List.of())));
+        }
+    }
+
     private void noteSync() {
         syncs.add(syncingForNanos(), nowNanos);
         recentSyncs.add(syncingForNanos(), nowNanos);
@@ -282,6 +297,7 @@ final class Engine {
     private void synced(long sealed, Optional<IOException> failure, List<Runnable> completions) {
         noteSync();
         syncListener.accept(syncingForNanos());
+        diskSpeed.synced(syncingForNanos(), nowNanos);
         syncing = false;
         if (failure.isPresent()) {
             // After a failed sync the content of the disk is unknown, and a second sync may report success wrongly.
@@ -372,6 +388,10 @@ final class Engine {
     /** Duration of the running sync, without pauses of this process; 0 when no sync runs. */
     long syncingForNanos() {
         return syncing ? watch.awakeNanos() - syncBeganNanos : 0;
+    }
+
+    DiskSpeed diskSpeed() {
+        return diskSpeed;
     }
 
     Random random() {

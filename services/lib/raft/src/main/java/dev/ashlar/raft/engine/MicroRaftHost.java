@@ -135,6 +135,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
 
     private void housekeep() {
         factory.housekeep(stored);
+        engine.probeDisk();
         engine.schedule(timing.alignedToHeartbeat(engine.now(), HOUSEKEEPING_NANOS), this::housekeep);
     }
 

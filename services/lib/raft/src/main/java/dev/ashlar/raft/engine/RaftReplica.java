@@ -1,6 +1,7 @@
 package dev.ashlar.raft.engine;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import io.microraft.model.message.RaftMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommittedLog;
 import dev.ashlar.raft.GroupStatus;
@@ -53,6 +55,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     private final OwnCopy ownCopy;
     private final DiskHandOver diskHandOver;
     private final DamageHandOver damageHandOver;
+    private final ProgressTracker progress;
     private final Proposals proposals;
     private final StatusBoard status;
     private final Applier applier;
@@ -88,8 +91,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.timing = timing;
         this.leadership = new Leadership(timing, promise, engine.followerTimeout(), this::transferEnded);
         this.ownCopy = new OwnCopy(leadership);
-        this.diskHandOver = new DiskHandOver(leadership);
         this.damageHandOver = new DamageHandOver(this, timing);
+        this.diskHandOver = new DiskHandOver(engine, leadership);
+        this.progress = new ProgressTracker(timing);
         this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
         this.status = new StatusBoard(id, local, state.appliedIndex(), this::leadershipLost);
         this.applier = new Applier(state, engine, applyThread, this);
@@ -186,6 +190,11 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     @Override
     public GroupStatus status() {
         return status.current();
+    }
+
+    @Override
+    public List<MemberProgress> progress() {
+        return progress.current();
     }
 
     @Override
@@ -304,19 +313,24 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     // ---- engine thread: commands and leadership
 
     /**
-     * Called with each heartbeat: a leader that has lost its quorum steps down, and one whose disk hangs transfers the
-     * leadership.
+     * Called with each heartbeat: a leader that has lost its quorum steps down, and one whose disk hangs or is
+     * degraded transfers the leadership.
      */
     void checkLeadership() {
         leadership.checkQuorum();
         if (witness.isPresent() || !state.fileDamage().isEmpty() || !log.damage().isEmpty()) {
             damageHandOver.check(engine.now());
         }
+        if (leads()) {
+            progress.sample(node, engine.awakeClock().getAsLong());
+        }
         if (port.diskHangs()) {
             diskHandOver.check(engine.syncNumber(), engine.now());
         } else if (applier.hangs()) {
             // Negative, so that no sync has the same number.
             diskHandOver.check(-1 - applier.visibility().index(), engine.now());
+        } else if (engine.diskSpeed().isDegraded()) {
+            diskHandOver.checkDegraded();
         }
     }
 
@@ -356,6 +370,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     }
 
     private void leadershipLost() {
+        progress.leadershipLost();
         leadership.endLease();
         barriers.failConfirmed();
         proposals.refuse();

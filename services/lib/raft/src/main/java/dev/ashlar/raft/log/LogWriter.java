@@ -196,6 +196,23 @@ final class LogWriter {
         return hasPending() ? sealNow() : () -> {};
     }
 
+    /** Writes the BEGIN of the open batch again: the sync of a clean file may not reach the disk. */
+    PendingSync probe() {
+        checkUsable();
+        Segment segment = open.segment;
+        int markAt = open.base;
+        ByteBuffer mark = open.begin();
+        return () -> {
+            try {
+                disk.write(segment.file, segment.channel, mark, markAt);
+                disk.force(segment.file, segment.channel, false);
+            } catch (IOException e) {
+                failed(e);
+                throw e;
+            }
+        };
+    }
+
     private PendingSync sealNow() {
         synchronized (lock) {
             List<Batch> batches = new ArrayList<>(filled);

@@ -295,6 +295,11 @@ public final class SharedLog implements AutoCloseable {
         }
     }
 
+    /** A sync that tests the disk, and leaves the log's content and position unchanged. No record may be pending. */
+    public PendingSync probe() {
+        return writer.probe();
+    }
+
     /** Whether records were appended since the last {@link #seal()}. */
     public boolean hasPending() {
         return writer.hasPending();

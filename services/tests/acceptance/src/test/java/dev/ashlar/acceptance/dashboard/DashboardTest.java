@@ -162,7 +162,7 @@ class DashboardTest extends Dashboard {
     @Test
     void theLivePageShowsFaultToleranceDiskUseAndProgress() throws Exception {
         browser.load(page + "#/live");
-        browser.awaitText("No store may fail.");
+        browser.awaitText("Another failure loses the quorum.");
         browser.awaitTrue("/^Disk .+ of .+iB$/.test(document.querySelector('.disk').textContent)");
 
         changeCluster("view.health = 'degraded'; view.problems = ['store-0 is stopping'];"

@@ -103,6 +103,10 @@ class AlertsTest {
     @CsvSource({
         "AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x30,     1m,  25m, 1",
         "AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x6 6x24, 1m,  14m, 0",
+        "AshlarVoterUnhealthy,     ashlar_voters_unhealthy,                     1x19,       1m,  11m, 1",
+        "AshlarVoterUnhealthy,     ashlar_voters_unhealthy,                     1x7 0x9,    1m,  11m, 0",
+        "AshlarDiskDegraded,       ashlar_coordinator_disk_degraded,            1x9,        1m,  6m,  1",
+        "AshlarDiskDegraded,       ashlar_coordinator_disk_degraded,            1x3 0x6,    1m,  6m,  0",
         "AshlarStopHeld,           ashlar_stops_held,                           1x9,        1m,  6m,  1",
         "AshlarStopHeld,           ashlar_stops_held,                           1x3 0x6,    1m,  6m,  0",
         "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, 86400x9,    30m, 2h,  1",

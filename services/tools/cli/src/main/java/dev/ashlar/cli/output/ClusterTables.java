@@ -194,7 +194,7 @@ public final class ClusterTables {
         for (StoreInfo store : stores) {
             table.row(
                     text(store.name()),
-                    colors.state(text(store.state()), store.phaseReason()),
+                    colors.state(stateWord(store), store.phaseReason()),
                     text(store.zone()),
                     text(store.version()),
                     Integer.toString(store.leaders()),
@@ -207,6 +207,12 @@ public final class ClusterTables {
                     state(store, colors));
         }
         return table;
+    }
+
+    /** The agreed state, which becomes {@code down} only seconds after the phase does. */
+    private static String stateWord(StoreInfo store) {
+        boolean outdated = StoreState.of(store.state()) == StoreState.UP && Phase.of(store.phase()) == Phase.DOWN;
+        return outdated ? StoreState.DOWN.word() : text(store.state());
     }
 
     private static Table coordinators(List<CoordinatorInfo> coordinators, Colors colors) {

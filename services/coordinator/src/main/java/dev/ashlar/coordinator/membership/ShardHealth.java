@@ -1,0 +1,106 @@
+package dev.ashlar.coordinator.membership;
+
+import java.util.List;
+import java.util.Optional;
+
+import dev.ashlar.common.cluster.MemberProgress;
+import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.common.cluster.ReplicaRole;
+import dev.ashlar.common.cluster.StoreState;
+import dev.ashlar.coordinator.membership.VoterHealth.Cause;
+import dev.ashlar.coordinator.state.ClusterState;
+import dev.ashlar.coordinator.state.Presence;
+import dev.ashlar.coordinator.state.ReplicaRecord;
+import dev.ashlar.coordinator.state.ShardRecord;
+
+/**
+ * The {@link VoterHealth} of a shard's replicas at one moment, from the heartbeats of their stores and of the leader's.
+ *
+ * <p>A leader of release 0.3.0 reports no evidence, nor does a leader whose store does not reach the coordinators. A
+ * replica is then judged by its own report: whom it follows, its lag and its alarms.
+ */
+public record ShardHealth(ClusterState state, ShardRecord shard, Observed observed, long nowMs) {
+    /** The health of a voter or learner. While the shard has no leader, only the replica's own faults count. */
+    public VoterHealth of(ReplicaRecord replica) {
+        if (state.store(replica.store())
+                .filter(store -> store.presence() == Presence.LOST)
+                .isPresent()) {
+            return VoterHealth.absent(Cause.PROCESS, "lost its disk " + replica.store().diskId());
+        }
+        Optional<StoreSeen> seen = running(replica);
+        if (seen.isEmpty()) {
+            return VoterHealth.absent(Cause.PROCESS, "is down");
+        }
+        if (seen.get().state() != StoreState.UP) {
+            return VoterHealth.absent(Cause.PROCESS, "is stopping");
+        }
+        Optional<LeaderSeen> leader = observed.leader(shard.shard(), nowMs);
+        if (observed.isDamaged(shard.shard(), replica.replica())) {
+            // A damaged replica may store entries although it applies none and is not reported. Only its leader knows.
+            return VoterHealth.of(leader.flatMap(this::evidence).orElse(List.of()), replica.replica())
+                    .withAlarms(seen.get().alarms(), shard.shard())
+                    .withDamage();
+        }
+        Optional<ReplicaReport> report = report(replica).filter(own -> !own.is(ReplicaRole.STOPPED));
+        if (report.isEmpty()) {
+            return VoterHealth.absent(Cause.REPLICA, "does not run");
+        }
+        return leader.map(known -> replication(report.get(), known))
+                .orElse(VoterHealth.HEALTHY)
+                .withAlarms(seen.get().alarms(), shard.shard());
+    }
+
+    /**
+     * As {@link #of}, for the status and the alerts. Stores report at different times, so their reports contradict each
+     * other for a moment after each election and each start. Decisions wait that out; people need not see it.
+     */
+    public VoterHealth settled(ReplicaRecord replica) {
+        VoterHealth health = of(replica);
+        if (health.cause() != Cause.REPLICATION) {
+            return health;
+        }
+        StoreSeen seen = running(replica).orElseThrow();
+        long ledSinceMs = observed.leader(shard.shard(), nowMs).orElseThrow().sinceMs();
+        long changedMs = Math.max(ledSinceMs, Math.max(seen.sinceMs(), seen.readySinceMs()));
+        return changedMs > nowMs - Timing.FRESH_MS ? VoterHealth.HEALTHY : health;
+    }
+
+    private VoterHealth replication(ReplicaReport own, LeaderSeen leader) {
+        if (!follows(own, leader)) {
+            return VoterHealth.absent(Cause.REPLICATION, "does not follow the leader");
+        }
+        return evidence(leader)
+                .map(members -> VoterHealth.of(members, own.replica()).withLag(own.lagEntries()))
+                .orElseGet(() -> VoterHealth.HEALTHY.withLag(leader.commitIndex() - own.appliedIndex()));
+    }
+
+    /** The leader's evidence of its members, if its store reports such. A report from before its election has no member. */
+    private Optional<List<MemberProgress>> evidence(LeaderSeen leader) {
+        return shard.replica(leader.replica())
+                .flatMap(this::report)
+                .filter(report -> report.progress() != null)
+                .map(report -> follows(report, leader) ? report.progress() : List.of());
+    }
+
+    /** Whether a replica follows this leader, or is this leader. */
+    private static boolean follows(ReplicaReport report, LeaderSeen leader) {
+        return report.term() == leader.term()
+                && (report.replica() == leader.replica()
+                        ? report.is(ReplicaRole.LEADER)
+                        : report.leaderReplica() == leader.replica());
+    }
+
+    /** The last heartbeat of the replica's store, if it is current and from the present process. */
+    private Optional<StoreSeen> running(ReplicaRecord replica) {
+        return state.store(replica.store())
+                .filter(store -> store.presence() == Presence.UP)
+                .flatMap(store -> observed.store(store.id())
+                        .filter(seen -> seen.incarnation() == store.incarnation() && seen.freshAt(nowMs)));
+    }
+
+    private Optional<ReplicaReport> report(ReplicaRecord replica) {
+        return running(replica)
+                .map(seen -> seen.replicas().get(shard.shard()))
+                .filter(report -> report.replica() == replica.replica());
+    }
+}

@@ -1,0 +1,18 @@
+package dev.ashlar.common.cluster;
+
+/** Names of the alarms that stores and coordinators raise about their disks. */
+public final class Alarms {
+    /** The disk is full: the process stores no entries. */
+    public static final String DISK_FULL = "disk_full";
+
+    /** A sync takes as long as an election, or does not return. */
+    public static final String DISK_SLOW = "disk_slow";
+
+    /** Syncs are too slow for a leader, but fast enough for a voter. */
+    public static final String DISK_DEGRADED = "disk_degraded";
+
+    /** The store lacks the disk space to receive a replica; the number of the shard follows. */
+    public static final String NO_ROOM_FOR_SNAPSHOT = "no_room_for_snapshot:";
+
+    private Alarms() {}
+}
