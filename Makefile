@@ -42,8 +42,8 @@ scale: ## REPLICAS=5: change the number of stores
 	@bin/rollout scale "$(REPLICAS)"
 switch: ## TO=stopped: change the environment (rolling, partitioned, stopped, recovery)
 	@bin/rollout switch "$(TO)"
-recover: ## AT=2027-01-31T14:05:09Z or AT=latest: make a backup of that time from the archive (TIMELINE)
-	@bin/rollout recover "$(AT)" "$(TIMELINE)"
+recover: ## AT=2027-01-31T14:05:09Z or AT=latest: make a backup of that time from the archive (TIMELINE, EXCLUDE, DISK)
+	@bin/rollout recover "$(AT)" "$(TIMELINE)" "$(EXCLUDE)" "$(DISK)"
 keyspace: ## NAME=team-a: one more etcd keyspace in this cluster (QUOTA=128MiB, RATE=500, RETENTION=1h)
 	@bin/keyspace "$(NAME)" "$(QUOTA)" "$(RATE)" "$(RETENTION)"
 cluster: ## NAME=staging: one more cluster from this repository, in clusters/NAME

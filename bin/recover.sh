@@ -7,13 +7,17 @@ recovery_request=$tree/overlays/current/store/recover/kustomization.yaml
 recovery_restore=$tree/components/restore/restore.yaml
 recovery_files=("$recovery_list" "$recovery_request" "$recovery_restore")
 
-recover() { # TIME [TIMELINE]
-  local at=${1:-} timeline=${2:-} image clock='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?'
+recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
+  local at=${1:-} timeline=${2:-} exclude=${3:-} disk=${4:-} image target
+  local clock='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?'
   [[ ! $at =~ ^$clock$ ]] || die "$at has no time zone: add Z for UTC, or an offset such as +01:00; nothing was changed"
   [[ $at =~ ^(latest|$clock(Z|[+-][0-9]{2}:[0-9]{2}))$ ]] ||
     die "'$at' is not a time: $make recover AT=2027-01-31T14:05:09Z, or AT=latest; nothing was changed"
   [[ $timeline =~ ^([0-9a-f]{8}-[0-9]{1,9})?$ ]] ||
     die "'$timeline' is not a timeline of 'ashlar recover --list', such as 4b9f3f0e-1; nothing was changed"
+  [[ $exclude =~ ^([-a-z0-9]+(,[-a-z0-9]+)*)?$ ]] ||
+    die "'$exclude' is not a list of keyspaces, such as EXCLUDE=team-a,team-b; nothing was changed"
+  [[ $disk =~ ^([1-9][0-9]{0,5}[MGT]i)?$ ]] || die "'$disk' is not a size, such as DISK=20Gi; nothing was changed"
   require_current
   [ -f "$tree/components/recover/recover.yaml" ] ||
     die "$tree lacks components/recover: take it from this version of Ashlar (bin/cluster does that); nothing was changed"
@@ -25,14 +29,16 @@ recover() { # TIME [TIMELINE]
   if can_see_jobs && ! kube -n "$namespace" get pvc backup > /dev/null; then
     die "$namespace has no claim 'backup' for the file: WAIT=0 $make switch TO=partitioned creates it; nothing was changed"
   fi
+  refuse_terminating_claim
   begin "${recovery_files[@]}"
   image=$(recovery_image) || exit
-  if [ "$(recovery_target)" = "$at${timeline:+ of $timeline}" ] && grep -qF "'$image'" "$recovery_request" && ! is_outdated; then
+  target="$at${timeline:+ of $timeline}${exclude:+ without $exclude}${disk:+ on $disk}"
+  if [ "$(recovery_target)" = "$target" ] && grep -qF "'$image'" "$recovery_request" && ! is_outdated; then
     say "the recovery of $at is committed already"
   else
-    request_recovery "$at" "$timeline" "$image"
+    request_recovery "$at" "$timeline" "$image" "$exclude" "$disk" "$target"
   fi
-  again="$make recover AT=$at${timeline:+ TIMELINE=$timeline} again, which only waits"
+  again="$make recover AT=$at${timeline:+ TIMELINE=$timeline}${exclude:+ EXCLUDE=$exclude}${disk:+ DISK=$disk} again, which only waits"
   await_recovery
 }
 
@@ -41,6 +47,15 @@ recovery_target() { [ ! -f "$recovery_request" ] || tr -d '\r' < "$recovery_requ
 
 can_see_jobs() { kube -n "$namespace" get jobs -o name > /dev/null; }
 recovery_job() { yaml_get "$recovery_request" value '^recover-'; }
+
+# Finished pods keep a deleted claim from going away, and no new pod can mount it.
+refuse_terminating_claim() {
+  local deleted
+  deleted=$(kube -n "$namespace" get pvc backup -o 'jsonpath={.metadata.deletionTimestamp}') || return 0
+  [ -z "$deleted" ] ||
+    die "the claim 'backup' is terminating; nothing was changed. Delete the pods that hold it, and wait for the new claim:
+  kubectl -n $namespace delete pods -l 'app.kubernetes.io/name in (store-backup,store-recover)'"
+}
 
 # The restore would fail only after the disks are deleted.
 refuse_restore_without_tls() {
@@ -69,9 +84,10 @@ is_outdated() {
   [[ -n $ended && ($ended < $hour_ago || $ended < $claimed) ]]
 }
 
-request_recovery() { # TIME TIMELINE IMAGE
-  local id file timeline=''
+request_recovery() { # TIME TIMELINE IMAGE EXCLUDE DISK TARGET
+  local id file timeline='' exclude=''
   [ -z "$2" ] || timeline="--timeline, '$2', "
+  [ -z "$4" ] || exclude="--exclude-keyspaces, '$4', "
   id=$(date -u +%Y%m%d-%H%M%S)-$RANDOM
   file=/backup/point-in-time-$id.backup
   editing=("$recovery_list" "$recovery_restore")
@@ -80,7 +96,7 @@ request_recovery() { # TIME TIMELINE IMAGE
   mkdir -p "${recovery_request%/*}"
   cat > "$recovery_request" << END
 # Written by \`make recover\`. \`make switch\` removes it at the end of the recovery.
-# Target: $1${2:+ of $2}
+# Target: $6
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:
@@ -92,7 +108,10 @@ patches:
       - {op: replace, path: /spec/template/spec/containers/0/image, value: '$3'}
       - op: replace
         path: /spec/template/spec/containers/0/args
-        value: [recover, --job, --at, '$1', $timeline$file]
+        value: [recover, --job, --at, '$1', $timeline$exclude$file]
+END
+  [ -z "$5" ] || cat >> "$recovery_request" << END
+      - {op: add, path: /spec/template/spec/containers/0/resources/requests/ephemeral-storage, value: $5}
 END
   git add -- "$recovery_request"
   commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
@@ -139,6 +158,7 @@ await_recovery() {
       withdraw_recovery
       commit "Withdraw the failed recovery" "$line" 'recover withdrawn' "${recovery_files[@]}"
       [[ $line != *--timeline* ]] || say "with make, name the timeline as TIMELINE=NAME"
+      [[ $line != *--exclude-keyspaces* ]] || say "with make, name the keyspaces as EXCLUDE=NAMES"
       die "there is no backup of that time, so delete nothing. The cluster was not changed"
     fi
     [ $SECONDS -lt $until ] || die "not done after $wait_s s, so delete nothing yet. To continue: $again"

@@ -869,6 +869,10 @@ components:
         gaps:
           type: integer
           format: int32
+        warnings:
+          type: array
+          items:
+            type: string
     ClusterSummary:
       type: object
       properties:

@@ -782,6 +782,11 @@ paths:
           $ref: "#/components/schemas/Flag"
         description: "Saves a key that both APIs share once, which release 0.1.0 cannot\
           \ read"
+      - name: exclude_keyspaces
+        in: query
+        schema:
+          type: string
+        description: Comma-separated keyspaces that a partial backup leaves out
       responses:
         "200":
           description: The file; a truncated body is not a valid backup
@@ -798,6 +803,8 @@ paths:
           $ref: "#/components/responses/forbidden"
         "405":
           $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
         "429":
           $ref: "#/components/responses/later"
         "500":
@@ -1168,6 +1175,11 @@ paths:
           \ keys. Otherwise a lease refuses the restore"
         schema:
           $ref: "#/components/schemas/Flag"
+      - name: missing
+        in: query
+        description: Creates up to 64 missing keys in a keyspace that is in use
+        schema:
+          $ref: "#/components/schemas/Flag"
       requestBody:
         required: false
         content:
@@ -1176,6 +1188,13 @@ paths:
               type: string
               format: binary
       responses:
+        "200":
+          description: "With missing, a line for each key: CREATED, EXISTS, LEASE_GONE\
+            \ or TOO_LARGE"
+          content:
+            text/plain:
+              schema:
+                type: string
         "204":
           description: The rows are restored
         "400":
@@ -3033,6 +3052,10 @@ components:
         gaps:
           type: integer
           format: int32
+        warnings:
+          type: array
+          items:
+            type: string
     ClusterSummary:
       type: object
       properties:

@@ -162,6 +162,19 @@ spec:
           annotations:
             summary: 'Continuous backup has archived nothing for two minutes'
             runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+        - alert: AshlarArchiveDegraded
+          expr: 'max by (namespace, reason) (ashlar_archive_warning) == 1'
+          for: 15m
+          labels: {severity: warning}
+          annotations:
+            summary: 'Continuous backup reports {{ $labels.reason }}'
+            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
+        - alert: AshlarArchiveGaps
+          expr: 'sum by (namespace) (increase(ashlar_archive_gap_seconds_total[1h])) > 60'
+          labels: {severity: warning}
+          annotations:
+            summary: 'More than a minute of the last hour cannot be recovered'
+            runbook: docs/operations/point-in-time.md#when-the-alerts-fire
         - alert: AshlarArchiveMissing
           expr: 'max by (namespace) (ashlar_log_reserve_enabled) == 1 unless on (namespace) ashlar_archive_end_timestamp_seconds > 0'
           for: 2m

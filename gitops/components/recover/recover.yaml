@@ -39,7 +39,8 @@ spec:
             - {name: tmp, mountPath: /tmp}
             - {name: s3, mountPath: /etc/ashlar/s3, readOnly: true}
           resources:
-            requests: {cpu: 500m, memory: 384Mi}
+            # The disk space is for the volume tmp. `make recover DISK=` sets it.
+            requests: {cpu: 500m, memory: 384Mi, ephemeral-storage: 2Gi}
             limits: {memory: 768Mi}
       volumes:
         - name: backup

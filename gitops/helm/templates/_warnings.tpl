@@ -26,10 +26,11 @@ WARNING: an even number of coordinators survives no more failures than one fewer
 {{- $claim := .Values.store.storage | default "1Gi" }}
 {{- range $name, $limits := (.Values.etcd).keyspaces }}
 {{- $quota := include "ashlar.bytes" (($limits).quota | default 0) | float64 }}
-{{- if and $quota (gt (addf $quota $quota (include "ashlar.bytes" "512Mi")) (include "ashlar.bytes" $claim | float64)) }}
+{{- $archives := and $.Values.backup.enabled ($.Values.backup.continuous).enabled | not | not }}
+{{- if and $quota (gt (addf $quota $quota (include "ashlar.bytes" (ternary "1Gi" "512Mi" $archives))) (include "ashlar.bytes" $claim | float64)) }}
 
 WARNING: a store's claim of {{ $claim }} fills up before the quota of {{ $name }} ({{ $limits.quota }}) does, and then
-refuses the writes of all keyspaces. A store needs twice its data and half a GiB: docs/operations/install.md#disks
+refuses the writes of all keyspaces. A store needs twice its data and {{ ternary "one" "half a" $archives }} GiB: docs/operations/install.md#disks
 {{- end }}
 {{- end }}
 {{- end }}

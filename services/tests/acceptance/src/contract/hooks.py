@@ -36,7 +36,8 @@ BEYOND_SCHEMAS = [
     ("unlock", r"name the owner in the query"),
     ("lock|unlock|lockHolder", r"leads out of /v1/locks/"),
     # Rows and steps have a form of their own.
-    ("restoreRows", r"has no rows of a backup"),
+    ("restoreRows", r"has no rows of a backup|'missing'"),
+    ("backup", r"the keyspaces to exclude"),
     ("copyStep", r"is no step of a migration|is not valid for this call"),
     ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
     # The calls in a keyspace share their parameters with those of /v1/kv.

@@ -397,6 +397,7 @@ paths:
       tags: [cluster]
       parameters:
         - {name: compact, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
+        - {name: exclude_keyspaces, in: query, schema: {type: string}, description: Comma-separated keyspaces that a partial backup leaves out}
       responses:
         '200':
           description: The file; a truncated body is not a valid backup
@@ -406,6 +407,7 @@ paths:
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
         '405': {$ref: '#/components/responses/notAllowed'}
+        '409': {$ref: '#/components/responses/conflict'}
         '429': {$ref: '#/components/responses/later'}
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
@@ -565,11 +567,16 @@ paths:
         - {name: backup, in: query, required: true, description: Identifies the backup, schema: {type: string, minLength: 1, maxLength: 100}}
         - {name: check, in: query, description: Only check whether the cluster would accept the rows, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: end_leases, in: query, description: 'Ends the leases of clients that came early, and deletes their keys. Otherwise a lease refuses the restore', schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: missing, in: query, description: Creates up to 64 missing keys in a keyspace that is in use, schema: {$ref: '#/components/schemas/Flag'}}
       requestBody:
         required: false
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
       responses:
+        '200':
+          description: 'With missing, a line for each key: CREATED, EXISTS, LEASE_GONE or TOO_LARGE'
+          content:
+            text/plain: {schema: {type: string}}
         '204': {description: The rows are restored}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}

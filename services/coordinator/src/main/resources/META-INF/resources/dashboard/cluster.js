@@ -44,8 +44,9 @@ function archivePeriod({ archive }) {
   if (!archive.to_ms) return el('span', { className: 'state down' }, 'The archiver has reported no recoverable period.');
   const time = ms => new Date(ms).toLocaleString();
   const gaps = archive.gaps ? `, with ${archive.gaps} ${archive.gaps === 1 ? 'gap' : 'gaps'}` : '';
-  return el('span', { className: Date.now() - archive.to_ms >= 120_000 ? 'state down' : '' },
-    `Continuous backup can recover from ${time(archive.from_ms)} to ${time(archive.to_ms)}${gaps}.`);
+  const warnings = archive.warnings?.length ? ` Warnings: ${archive.warnings.join(', ').replaceAll('_', ' ')}.` : '';
+  return el('span', { className: warnings || Date.now() - archive.to_ms >= 120_000 ? 'state down' : '' },
+    `Continuous backup can recover from ${time(archive.from_ms)} to ${time(archive.to_ms)}${gaps}.${warnings}`);
 }
 
 async function askFormat() {

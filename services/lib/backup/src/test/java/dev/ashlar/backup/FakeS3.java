@@ -1,5 +1,8 @@
 package dev.ashlar.backup;
 
+import java.io.FilterOutputStream;
+import java.util.function.Function;
+import java.util.Optional;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,20 +27,39 @@ import software.amazon.awssdk.utils.Md5Utils;
  * checksum. It lists two objects a page. S3Test of the acceptance tests uses a real server.
  */
 public final class FakeS3 implements AutoCloseable {
+private static final String MARKER = "x-amz-meta-ashlar-upload";
+
     /** A response in place of the right one. */
     @FunctionalInterface
     public interface Fault {
         void respond(HttpExchange exchange) throws IOException;
     }
 
-    public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    /** The request takes effect, and its connection is closed after this share of the response's body. */
+public record Cut(double share) implements Fault {
+@Override
+public void respond(HttpExchange exchange) {
+exchange.setStreams(null, new FilterOutputStream(exchange.getResponseBody()) {
+@Override
+public void write(byte[] bytes, int offset, int length) throws IOException {
+out.write(bytes, offset, (int) (length * share));
+out.flush();
+throw new IOException("cut");
+}});
+}}
+
+public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
     /** The parts of uploads that are neither complete nor aborted. */
     public final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentHashMap<>();
-    /** The next fault of an operation: list, put, create, part, complete, header or get. Each happens once. */
+    /** The next fault of an operation: list, put, create, part, complete, header, get or rest. Each happens once. */
     public final Map<String, Fault> faults = new ConcurrentHashMap<>();
 
     public final List<String> authorizations = new CopyOnWriteArrayList<>();
-    private final HttpServer server;
+    /** Chooses a fault for each request that has none in {@link #faults}, by its operation. */
+public volatile Function<String, Optional<Fault>> chaos = _ -> Optional.empty();
+
+private final Map<String, String> markers = new ConcurrentHashMap<>();
+private final HttpServer server;
 
     public FakeS3() {
         System.setProperty("aws.disableEc2Metadata", "true");
@@ -84,23 +106,28 @@ public final class FakeS3 implements AutoCloseable {
         authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
         String key = exchange.getRequestURI().getPath().replaceFirst("^/bucket/?", "");
         Map<String, String> query = query(exchange);
-        String operation =
+        String range = exchange.getRequestHeaders().getFirst("Range");
+String operation =
                 switch (exchange.getRequestMethod()) {
                     case "POST" -> query.containsKey("uploads") ? "create" : "complete";
                     case "PUT" -> query.containsKey("partNumber") ? "part" : "put";
                     case "DELETE" -> query.containsKey("uploadId") ? "abort" : "delete";
                     case "HEAD" -> "head";
                     default ->
-                        key.isEmpty() ? "list" : exchange.getRequestHeaders().containsKey("Range") ? "header" : "get";
+                        key.isEmpty() ? "list" : range == null ? "get" : range.endsWith("-") ? "rest" : "header";
                 };
-        Fault fault = faults.remove(operation);
+        Fault fault = Optional.ofNullable(faults.remove(operation)).or(() -> chaos.apply(operation)).orElse(null);
         if (fault != null) {
             fault.respond(exchange);
-            return;
-        }
+if (!(fault instanceof Cut)) { return; }
+}
+if (query.containsKey("uploadId") && !uploads.containsKey(key)) { error(404, "NoSuchUpload").respond(exchange); return; }
+if (objects.containsKey(key)) { exchange.getResponseHeaders().set("ETag", Integer.toString(Arrays.hashCode(objects.get(key)))); }
+else if (List.of("get", "rest").contains(operation)) { error(404, "NoSuchKey").respond(exchange); return; }
         switch (operation) {
             case "list" -> list(exchange, query);
             case "create" -> {
+markers.put("upload " + key, String.valueOf(exchange.getRequestHeaders().getFirst(MARKER)));
                 uploads.put(key, new ConcurrentSkipListMap<>());
                 send(
                         exchange,
@@ -116,13 +143,20 @@ public final class FakeS3 implements AutoCloseable {
                 ByteArrayOutputStream whole = new ByteArrayOutputStream();
                 uploads.remove(key).values().forEach(whole::writeBytes);
                 objects.put(key, whole.toByteArray());
+markers.put(key, markers.get("upload " + key));
                 send(exchange, 200, "<CompleteMultipartUploadResult/>");
             }
             case "abort", "delete" -> {
                 (operation.equals("abort") ? uploads : objects).remove(key);
                 send(exchange, 204, "");
             }
-            case "head" -> send(exchange, objects.containsKey(key) ? 200 : 404, "");
+            case "head" -> { exchange.getResponseHeaders().set(MARKER, markers.getOrDefault(key, "none")); send(exchange, objects.containsKey(key) ? 200 : 404, ""); }
+case "rest" -> {
+byte[] object = objects.get(key);
+int from = Integer.parseInt(range.replaceAll("\\D", ""));
+exchange.getResponseHeaders().set("Content-Range", "bytes " + from + "-" + (object.length - 1) + "/" + object.length);
+send(exchange, 206, Arrays.copyOfRange(object, from, object.length));
+}
             case "header" ->
                 send(exchange, 206, Arrays.copyOf(objects.get(key), Math.min(1024, objects.get(key).length)));
             default -> send(exchange, 200, objects.get(key));
@@ -177,7 +211,7 @@ public final class FakeS3 implements AutoCloseable {
 
     private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-        exchange.getResponseBody().write(body);
+        if (body.length > 0) { exchange.getResponseBody().write(body); }
         exchange.close();
     }
 }

@@ -51,9 +51,8 @@ final class ArchiveCommand {
             } else {
                 Path output = arguments.output().orElseThrow();
                 BackupOutput.checkAbsent(output);
-                new ArchiveRecovery(archive, target(archive, output), err::println, Duration.ofSeconds(1))
-                        .run(output, output.toAbsolutePath().getParent());
-                verify(output, Progress.onTerminal(err, "verify"))
+                recover(archive, target(archive, output), output.toAbsolutePath().getParent(), Duration.ofSeconds(1));
+verify(output, Progress.onTerminal(err, "verify"))
                         .shortcoming()
                         .ifPresent(what -> err.println("warning: the backup " + what));
             }
@@ -71,9 +70,8 @@ final class ArchiveCommand {
                     Files.delete(file);
                 }
             }
-            new ArchiveRecovery(archive, target, err::println, Duration.ofSeconds(10))
-                    .run(output, Path.of(System.getProperty("java.io.tmpdir")));
-        }
+            recover(archive, target, Path.of(System.getProperty("java.io.tmpdir")), Duration.ofSeconds(10));
+}
         Optional<String> shortcoming =
                 verify(output, Progress.inLog(err, "verify")).shortcoming();
         if (shortcoming.isPresent()) {
@@ -83,7 +81,11 @@ final class ArchiveCommand {
         }
     }
 
-    private RecoveryTarget target(Archive archive, Path output) throws IOException {
+    private void recover(Archive archive, RecoveryTarget target, Path work, Duration progressEvery) throws IOException {
+target.recover(from -> new ArchiveRecovery(archive, from, arguments.excluded(), err::println, progressEvery).run(arguments.output().orElseThrow(), work), warning -> err.println("warning: " + warning));
+}
+
+private RecoveryTarget target(Archive archive, Path output) throws IOException {
         if (!Files.isDirectory(output.toAbsolutePath().getParent())) {
             throw new ArchiveException("the directory of " + output + " does not exist");
         }
@@ -94,7 +96,7 @@ final class ArchiveCommand {
         Contents contents = Contents.verify(output, progress);
         err.println(output + ": verified; the state of "
                 + Times.text(contents.header().createdMs()) + ", with "
-                + (contents.keys() + contents.etcdKeys() - contents.keysInBothCounts()) + " keys");
+                + contents.allKeys() + " keys" + contents.omission().map(what -> "; it " + what).orElse(""));
         return contents;
     }
 }

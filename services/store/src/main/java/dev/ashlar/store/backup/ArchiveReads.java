@@ -65,9 +65,9 @@ final class ArchiveReads {
         if (!replica.leads()) {
             throw LeaderWait.noLeader(replica.shard(), "this store has lost the leadership");
         }
-        // Without marks, the time of an unfinished restore is a gap, and not a target that fails after its replay.
-        try (KvView view = replica.kv().view()) {
-            ShardExport.checkThatNoneIsRestored(view, view.keyspaces());
+        // A partly restored cluster has nothing to recover. A partly restored keyspace must not stop the marks.
+try (KvView view = replica.kv().view()) {
+            ShardExport.checkThatClusterIsNotRestored(view);
         }
         long checksum = check.index() == 0 ? 0 : HexFormat.fromHexDigitsToLong(check.checksum());
         return new Mark(position(log, index), replicas.format(), check.index(), checksum);

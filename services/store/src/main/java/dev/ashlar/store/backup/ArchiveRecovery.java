@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ import dev.ashlar.store.legacy.Formats1To3;
 
 /**
  * Makes a backup of a past time from an archive (docs/operations/point-in-time.md). It unpacks the checkpoints of the
- * newest base before the target, applies the log objects up to the target's cut with the state machine of the stores,
+ * target's base, applies the log objects up to the target's cut with the state machine of the stores,
  * and exports the result. Anything damaged or missing ends it without a file.
  */
 final class ArchiveRecovery {
@@ -46,14 +47,16 @@ final class ArchiveRecovery {
 
     private final Archive archive;
     private final RecoveryTarget target;
+private final ExcludedKeyspaces excluded;
     private final Consumer<String> out;
     private final long progressNanos;
     private long printedNanos = System.nanoTime();
 
     /** @param progressEvery interval of the lines of progress during a long step */
-    ArchiveRecovery(Archive archive, RecoveryTarget target, Consumer<String> out, Duration progressEvery) {
+    ArchiveRecovery(Archive archive, RecoveryTarget target, ExcludedKeyspaces excluded, Consumer<String> out, Duration progressEvery) {
         this.archive = archive;
         this.target = target;
+this.excluded = excluded;
         this.out = out;
         this.progressNanos = progressEvery.toNanos();
     }
@@ -74,10 +77,9 @@ final class ArchiveRecovery {
         List<Archive.Digest> digests = archive.read(base);
         out.accept("timeline " + base.chain().timelineName() + ": the base of " + Times.text(base.usableMs()) + " and "
                 + logs.size() + " log objects");
-        Path scratch = Files.createTempDirectory(work, "recover-");
-        try (RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
+        try (ScratchDirectory scratch = new ScratchDirectory(work);RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
             BackupHeader header =
-                    new BackupHeader(base.chain().clusterId(), cut.answeredMs(), RecoverCommand.WORD, base.shards());
+                    new BackupHeader(base.chain().clusterId(), cut.answeredMs(), excluded.after(RecoverCommand.WORD), base.shards());
             var unused = BackupOutput.write(output, header, backup -> {
                 for (int first = 0; first < base.shards(); first += SHARDS_AT_ONCE) {
                     SortedMap<Integer, ShardReplay> shards = new TreeMap<>();
@@ -105,9 +107,7 @@ final class ArchiveRecovery {
                 }
             });
 
-        } finally {
-            FileTree.delete(scratch);
-        }
+        } 
     }
 
     /** The state machine skips a command that it does not know, so it must not get the entries of a newer version. */
@@ -159,7 +159,7 @@ final class ArchiveRecovery {
         for (Map.Entry<Integer, ShardReplay> each : shards.entrySet()) {
             ShardReplay shard = each.getValue();
             out.accept("shard " + each.getKey() + ": " + shard.applied() + " entries replayed; " + shard.evidence());
-            var unused = shard.export(backup);
+            var unused = shard.export(backup, excluded);
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.ashlar.store.backup;
 
+import java.util.List;
+import dev.ashlar.common.cluster.ArchiveWarning;
+import java.util.Objects;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -156,13 +159,14 @@ public class ArchiveRoute {
     }
 
     private void report(RoutingContext routing, QueryString query) {
-        report.set(new ArchiveStatus(
+        String warnings = Objects.requireNonNullElse(routing.request().getHeader(ArchiveWarning.HEADER), "");
+report.set(new ArchiveStatus(
                 true,
                 query.number("from", 0, NUMBER_MAX, 0),
                 query.number("to", 0, NUMBER_MAX, 0),
-                query.number("gaps", 0, Integer.MAX_VALUE, 0)));
+                query.number("gaps", 0, Integer.MAX_VALUE, 0), List.of(warnings.split(",", -1))));
         ProblemAnswer.discardBody(routing.vertx(), routing.request());
-        routing.response().end();
+        routing.response().putHeader(ArchiveWarning.CLOCK_HEADER, Long.toString(System.currentTimeMillis())).end();
     }
 
     private void mark(RoutingContext routing, QueryString query) {

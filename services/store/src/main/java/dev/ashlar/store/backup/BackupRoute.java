@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.OutputStream;
 import jakarta.annotation.PreDestroy;
@@ -73,11 +74,11 @@ public class BackupRoute {
     void register(@Observes Router router) {
         router.route("/v1/backup").handler(routing -> {
             Actor actor = audit.actor(routing.request());
-            checked(routing, backups, (out, compact) -> backup(out, compact, actor));
+            checked(routing, backups, (out, compact, excluded) -> backup(out, compact, excluded, actor));
         });
         router.route("/internal/v1/shards/:shard/backup").handler(routing -> {
             String shard = routing.pathParam("shard");
-            checked(routing, asked, (out, compact) -> section(shard, compact, out));
+            checked(routing, asked, (out, compact, excluded) -> section(shard, compact, excluded, out));
         });
     }
 
@@ -90,14 +91,16 @@ public class BackupRoute {
     /** Writes a body. Blocks. */
     @FunctionalInterface
     private interface Body {
-        void write(OutputStream out, boolean compact) throws IOException;
+        void write(OutputStream out, boolean compact, ExcludedKeyspaces excluded) throws IOException;
     }
 
     private void checked(RoutingContext routing, StreamedResponses responses, Body body) {
         HttpServerRequest request = routing.request();
         boolean compact;
+ExcludedKeyspaces excluded;
         try {
             compact = QueryString.findFlag(request.query(), "compact");
+excluded = ExcludedKeyspaces.parse(QueryString.find(request.query(), ExcludedKeyspaces.PARAMETER));
         } catch (ApiException invalid) {
             ProblemAnswer.send(request, invalid);
             return;
@@ -118,7 +121,7 @@ public class BackupRoute {
             request.response().end();
         } else {
             begin(request);
-            responses.send(request, new Pace(bytesPerSecond), out -> body.write(out, compact));
+            responses.send(request, new Pace(bytesPerSecond), out -> body.write(out, compact, excluded));
         }
     }
 
@@ -129,25 +132,25 @@ public class BackupRoute {
                 .set(Headers.SERVED_BY, membership.name());
     }
 
-    private void backup(OutputStream out, boolean compact, Actor actor) throws IOException {
+    private void backup(OutputStream out, boolean compact, ExcludedKeyspaces excluded, Actor actor) throws IOException {
         BackupHeader header =
-                new BackupHeader(map.state().clusterId(), System.currentTimeMillis(), version, map.shards());
+                new BackupHeader(map.state().clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
         BackupWriter backup = new BackupWriter(out, header);
         long startNanos = System.nanoTime();
         for (int shard = 0; shard < header.shards(); shard++) {
-            sections.write(shard, compact, backup);
+            sections.write(shard, compact, excluded, backup);
         }
         long items = backup.finish().stream().mapToLong(ShardSummary::items).sum();
-        audit.event(
-                "backup_sent",
+        // The alerts and the dashboard take the last backup_sent for the newest complete backup.
+audit.event(excluded.isEmpty() ? "backup_sent" : "partial_backup_sent",
                 actor,
                 "a backup of " + header.shards() + (header.shards() == 1 ? " shard" : " shards") + " and " + items
                         + (items == 1 ? " key" : " keys") + " was sent in "
-                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
+                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms" + (excluded.isEmpty() ? "" : ", without " + excluded.words()));
     }
 
-    private void section(String text, boolean compact, OutputStream out) throws IOException {
-        var unused = sections.writeLed(shard(text, map), compact, out);
+    private void section(String text, boolean compact, ExcludedKeyspaces excluded, OutputStream out) throws IOException {
+        var unused = sections.writeLed(shard(text, map), compact, excluded, out);
     }
 
     /** The number of a shard in a path. */

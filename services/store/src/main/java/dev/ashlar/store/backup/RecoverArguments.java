@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -17,18 +18,18 @@ record RecoverArguments(
         List<String> sources,
         boolean lists,
         Optional<String> at,
-        Optional<String> timeline,
+        Optional<String> timeline, ExcludedKeyspaces excluded,
         boolean isJob,
         Optional<Path> output) {
     static final String USAGE = """
-            usage: recover --from DIR [--from DIR...] FILE
+            usage: recover --from DIR [--from DIR...] [--exclude-keyspaces NAMES] FILE
                    recover --from s3://BUCKET/PREFIX --list
-                   recover --from s3://BUCKET/PREFIX --at TIME|latest [--timeline NAME] FILE""";
+                   recover --from s3://BUCKET/PREFIX --at TIME|latest [--timeline NAME] [--exclude-keyspaces NAMES] FILE""";
 
     /** Parses the arguments after the word {@code recover}; empty unless they have one of the forms of {@link #USAGE}. */
     static Optional<RecoverArguments> parse(List<String> arguments) {
         Map<String, List<String>> values =
-                Map.of("--from", new ArrayList<>(), "--at", new ArrayList<>(), "--timeline", new ArrayList<>());
+                Map.of("--from", new ArrayList<>(), "--at", new ArrayList<>(), "--timeline", new ArrayList<>(), ExcludedKeyspaces.OPTION, new ArrayList<>());
         List<String> rest = new ArrayList<>();
         for (Iterator<String> next = arguments.iterator(); next.hasNext(); ) {
             String argument = next.next();
@@ -50,7 +51,7 @@ record RecoverArguments(
                         values.get("--from"),
                         lists,
                         values.get("--at").stream().findFirst(),
-                        values.get("--timeline").stream().findFirst(),
+                        values.get("--timeline").stream().findFirst(), ExcludedKeyspaces.parse(String.join(",", values.get(ExcludedKeyspaces.OPTION))),
                         isJob,
                         rest.stream().findFirst().map(Path::of)))
                 .filter(RecoverArguments::isValid);
@@ -66,6 +67,6 @@ record RecoverArguments(
         if (!isOfArchive()) {
             return !lists && !hasTarget && output.isPresent();
         }
-        return sources.size() <= 1 && (lists ? !hasTarget && output.isEmpty() : at.isPresent() && output.isPresent());
+        return sources.size() <= 1 && (lists ? !hasTarget && output.isEmpty() && excluded.isEmpty() : at.isPresent() && output.isPresent());
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -49,9 +50,11 @@ public final class RecoverCommand {
      * attempt may succeed.
      */
     public static int run(String[] words, Map<String, String> environment, PrintStream out, PrintStream err) {
-        Optional<RecoverArguments> parsed =
-                RecoverArguments.parse(List.of(words).subList(1, words.length));
-        if (parsed.isEmpty()) {
+        Optional<RecoverArguments> parsed;
+try { parsed = RecoverArguments.parse(List.of(words).subList(1, words.length)); } catch (ApiException invalid) {
+err.println("recover: " + invalid.getMessage());
+return USAGE; }
+if (parsed.isEmpty()) {
             err.println(RecoverArguments.USAGE);
             return USAGE;
         }
@@ -62,7 +65,7 @@ public final class RecoverCommand {
             } else {
                 fromDisks(
                         arguments.sources().stream().map(Path::of).toList(),
-                        arguments.output().orElseThrow(),
+                        arguments.output().orElseThrow(), arguments.excluded(),
                         err);
             }
             return 0;
@@ -75,10 +78,10 @@ public final class RecoverCommand {
         }
     }
 
-    private static void fromDisks(List<Path> disks, Path output, PrintStream err) throws IOException {
-        List<ShardSummary> shards = new Recovery(JSON, WORD, err::println).run(disks, output);
+    private static void fromDisks(List<Path> disks, Path output, ExcludedKeyspaces excluded, PrintStream err) throws IOException {
+        List<ShardSummary> shards = new Recovery(JSON, WORD, excluded, err::println).run(disks, output);
         err.println(
                 output + ": " + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()
-                        + " shards. Writes that had not reached these disks are missing.");
+                        + " shards. Writes that had not reached these disks are missing." + (excluded.isEmpty() ? "" : " The backup lacks " + excluded.words() + "."));
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,12 +48,14 @@ public final class Recovery {
 
     private final ObjectMapper json;
     private final String version;
+private final ExcludedKeyspaces excluded;
     private final Consumer<String> progress;
 
     /** @param progress told a line for each shard, and what else a person should know */
-    public Recovery(ObjectMapper json, String version, Consumer<String> progress) {
+    public Recovery(ObjectMapper json, String version, ExcludedKeyspaces excluded, Consumer<String> progress) {
         this.json = json;
         this.version = version;
+this.excluded = excluded;
         this.progress = progress;
     }
 
@@ -66,10 +69,9 @@ public final class Recovery {
     public List<ShardSummary> run(List<Path> disks, Path output) throws IOException {
         BackupOutput.checkAbsent(output);
         Path parent = output.toAbsolutePath().getParent();
-        Path scratch = Files.createTempDirectory(parent, "recover-");
         List<DataDirectory> locked = new ArrayList<>();
         List<Disk> opened = new ArrayList<>();
-        try (RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
+        try (ScratchDirectory scratch = new ScratchDirectory(parent); RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
             try {
                 for (int i = 0; i < disks.size(); i++) {
                     opened.add(open(disks.get(i), scratch.resolve("disk-" + i), locked));
@@ -81,9 +83,7 @@ public final class Recovery {
                 }
                 locked.forEach(DataDirectory::close);
             }
-        } finally {
-            FileTree.delete(scratch);
-        }
+        } 
     }
 
     private Disk open(Path directory, Path copy, List<DataDirectory> locked) throws IOException {
@@ -118,7 +118,7 @@ public final class Recovery {
             throw new IOException("shards " + missing + " of " + map.shards()
                     + " are on none of these disks: name further disks with --from; nothing was written");
         }
-        BackupHeader header = new BackupHeader(map.clusterId(), System.currentTimeMillis(), version, map.shards());
+        BackupHeader header = new BackupHeader(map.clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
         return BackupOutput.write(output, header, backup -> {
             for (int shard = 0; shard < map.shards(); shard++) {
                 shard(shard, found.get(shard), resources, backup);
@@ -175,7 +175,7 @@ public final class Recovery {
             }
             try (KvView view = machine.reader().view()) {
                 ShardSummary summary =
-                        backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, true), out));
+                        backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, true, excluded), out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")

@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.util.Optional;
@@ -93,7 +94,7 @@ final class ShardReplay implements AutoCloseable {
     }
 
     /** Writes the state as a section of a backup, after all runs. */
-    ShardSummary export(BackupWriter backup) throws IOException {
+    ShardSummary export(BackupWriter backup, ExcludedKeyspaces excluded) throws IOException {
         if (reached.index() > target.index()) {
             throw new ArchiveException(
                     "shard " + shard
@@ -112,7 +113,7 @@ final class ShardReplay implements AutoCloseable {
         try (KvView view = state.reader().view()) {
             LongConsumer written = progress.apply("shard " + shard + ": writing the backup");
             return backup.shard(section ->
-                    ShardExport.write(view, shard, new ShardExport.Form(true, true), new FilterOutputStream(section) {
+                    ShardExport.write(view, shard, new ShardExport.Form(true, true, excluded), new FilterOutputStream(section) {
                         @Override
                         public void write(byte[] bytes, int offset, int length) throws IOException {
                             out.write(bytes, offset, length);

@@ -1,5 +1,8 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -53,6 +56,7 @@ public class ShardSections {
     private static final long ANSWER_TIMEOUT_MS = 5_000;
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     private static final int COMPACT_FORMAT_MIN = 4;
+private static final int PROBLEM_BYTES_MAX = 64 << 10;
 
     private final Vertx vertx;
     private final Replicas replicas;
@@ -77,17 +81,17 @@ public class ShardSections {
     }
 
     /** Writes the section of a shard into a backup. */
-    void write(int shard, boolean compact, BackupWriter backup) throws IOException {
+    void write(int shard, boolean compact, ExcludedKeyspaces excluded, BackupWriter backup) throws IOException {
         long deadlineNanos = System.nanoTime() + Limits.STREAM_LEADER_WAIT_MS * 1_000_000;
         while (true) {
             try {
                 Replica replica = replicas.of(shard);
                 if (replica != null && replica.leads()) {
                     try (KvView view = led(replica)) {
-                        backup.shard(out -> ShardExport.write(view, shard, form(compact), out));
+                        backup.shard(out -> ShardExport.write(view, shard, form(compact, excluded), out));
                     }
                 } else {
-                    try (RemoteSection section = remote(shard, compact)) {
+                    try (RemoteSection section = remote(shard, compact, excluded)) {
                         backup.shard(shard, new BufferedInputStream(section));
                     }
                 }
@@ -102,19 +106,19 @@ public class ShardSections {
     }
 
     /** Writes the section of a shard that this store leads; fails with {@code no_leader} otherwise. */
-    ShardSummary writeLed(int shard, boolean compact, OutputStream out) throws IOException {
+    ShardSummary writeLed(int shard, boolean compact, ExcludedKeyspaces excluded, OutputStream out) throws IOException {
         Replica replica = replicas.of(shard);
         if (replica == null || !replica.leads()) {
             throw LeaderWait.noLeader(shard, "this store does not lead it");
         }
         try (KvView view = led(replica)) {
-            return ShardExport.write(view, shard, form(compact), out);
+            return ShardExport.write(view, shard, form(compact, excluded), out);
         }
     }
 
     /** While a rollback is possible, the earlier release must be able to restore every backup. */
-    private ShardExport.Form form(boolean compact) {
-        return new ShardExport.Form(compact && replicas.format() >= COMPACT_FORMAT_MIN, servesEtcd);
+    private ShardExport.Form form(boolean compact, ExcludedKeyspaces excluded) {
+        return new ShardExport.Form(compact && replicas.format() >= COMPACT_FORMAT_MIN, servesEtcd, excluded);
     }
 
     private static KvView led(Replica replica) throws IOException {
@@ -131,7 +135,7 @@ public class ShardSections {
         }
     }
 
-    private RemoteSection remote(int shard, boolean compact) throws IOException {
+    private RemoteSection remote(int shard, boolean compact, ExcludedKeyspaces excluded) throws IOException {
         String address = leaders.address(shard);
         if (address.isEmpty()) {
             throw LeaderWait.noLeader(shard, "it may be electing one");
@@ -141,7 +145,7 @@ public class ShardSections {
                 .setMethod(HttpMethod.GET)
                 .setHost(address.substring(0, colon))
                 .setPort(Integer.parseInt(address, colon + 1, address.length(), 10))
-                .setURI("/internal/v1/shards/" + shard + "/backup" + (compact ? "?compact=true" : ""))
+                .setURI("/internal/v1/shards/" + shard + "/backup?compact=" + compact + excluded.inQuery())
                 .putHeader(Headers.FORWARDED, membership.name());
         CompletableFuture<RemoteSection> opened = new CompletableFuture<>();
         Context context = vertx.getOrCreateContext();
@@ -157,12 +161,12 @@ public class ShardSections {
                 }));
         RemoteSection section = await(opened, shard);
         if (section.status() != 200) {
-            section.close();
-            throw section.status() == ErrorCode.CONFLICT.status()
-                    ? ShardExport.partlyRestored()
-                    : LeaderWait.noLeader(shard, address + " responds with status " + section.status());
-        }
-        return section;
+            try (section) {
+throw section.status() == ErrorCode.CONFLICT.status()
+ ? new ApiException(ErrorCode.CONFLICT, new JsonObject(Buffer.buffer(section.readNBytes(PROBLEM_BYTES_MAX))).getString("detail"))
+ : LeaderWait.noLeader(shard, address + " responds with status " + section.status());
+}}
+return section;
     }
 
     private static <T> T await(CompletableFuture<T> future, int shard) throws IOException {

@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -155,7 +156,7 @@ class RecoveryTest {
         ObjectMapper json = JsonMapper.builder()
                 .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                 .build();
-        new Recovery(json, "test", progress::add).run(List.of(disks), output);
+        new Recovery(json, "test", ExcludedKeyspaces.NONE, progress::add).run(List.of(disks), output);
     }
 
     private static List<String> keys(long last) {

@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -54,7 +55,7 @@ class ShardReplayTest {
                 replay.apply(run);
             }
             var unused = replay.export(
-                    new BackupWriter(OutputStream.nullOutputStream(), new BackupHeader("c", 0, "test", 1)));
+                    new BackupWriter(OutputStream.nullOutputStream(), new BackupHeader("c", 0, "test", 1)), ExcludedKeyspaces.NONE);
             return replay.applied() + ", " + replay.evidence();
         }
     }

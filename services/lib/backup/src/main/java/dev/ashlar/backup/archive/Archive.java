@@ -1,5 +1,8 @@
 package dev.ashlar.backup.archive;
 
+import java.util.stream.IntStream;
+import java.util.HashSet;
+import java.util.Set;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -51,7 +54,7 @@ public final class Archive implements AutoCloseable {
     /** Lists all objects. */
     public ArchiveCatalog catalog() throws IOException {
         ArchiveCatalog catalog = new ArchiveCatalog();
-        bucket.forEachKey(Chain.ROOT, "", key -> {
+        bucket.forEachKey(Chain.ROOT, "", (key, _) -> {
             catalog.add(key);
             return true;
         });
@@ -77,7 +80,7 @@ public final class Archive implements AutoCloseable {
         ObjectName.Base base = target.base();
         String folder = base.chain().folder() + "log/";
         List<ObjectName.Log> logs = new ArrayList<>();
-        bucket.forEachKey(folder, folder + Times.inName(base.fromMs() - LogObject.SPAN_MS_MAX), key -> {
+        bucket.forEachKey(folder, folder + Times.inName(base.fromMs() - LogObject.SPAN_MS_MAX), (key, _) -> {
             if (ObjectNames.parse(key).orElse(base) instanceof ObjectName.Log log
                     && log.toMs() >= base.fromMs() - OVERLAP_MS) {
                 return log.fromMs() <= target.timeMs() && logs.add(log);
@@ -127,7 +130,7 @@ public final class Archive implements AutoCloseable {
                 throw failed;
             }
             checkRest(name, in, crc, expected);
-        }
+        } catch (ArchiveException damaged) { throw new ArchiveException.OfBase(damaged); }
     }
 
     private static void checkRest(ObjectName name, InputStream in, CRC32C crc, Digest expected) throws IOException {
@@ -143,13 +146,31 @@ public final class Archive implements AutoCloseable {
     }
 
     public List<Digest> read(ObjectName.Base name) throws IOException {
-        return Envelope.open(name.key(), bytes(name), in -> Envelope.readList(in, Digest::read));
-    }
+        try { return Envelope.open(name.key(), bytes(name), in -> Envelope.readList(in, Digest::read));
+    } catch (ArchiveException damaged) { throw new ArchiveException.OfBase(damaged); } }
+
+/** Whether the bucket still has the manifest and all checkpoints of a base. */
+public boolean has(ObjectName.Base base) throws IOException {
+Set<String> missing = new HashSet<>(Set.of(base.key()));
+IntStream.range(0, base.shards()).forEach(shard -> missing.add(base.checkpoint(shard).key()));
+for (String prefix : List.of(base.key(), base.checkpoint(0).folder())) {
+bucket.forEachKey(prefix, "", (key, _) -> { missing.remove(key); return true; });
+}
+return missing.isEmpty();
+}
+
+/** The size of the log objects that were begun after a base. */
+public long logBytesAfter(ObjectName.Base base) throws IOException {
+String folder = base.chain().folder() + "log/";
+AtomicLong total = new AtomicLong();
+bucket.forEachKey(folder, folder + Times.inName(base.fromMs() + 1), (_, bytes) -> { total.addAndGet(bytes); return true; });
+return total.get();
+}
 
     /** Deletes the expired objects, manifests before their checkpoints and logs. Returns their number. */
     public long delete(Retention retention) throws IOException {
         AtomicLong deleted = new AtomicLong();
-        bucket.forEachKey(Chain.ROOT, "", key -> {
+        bucket.forEachKey(Chain.ROOT, "", (key, _) -> {
             if (ObjectNames.parse(key).filter(retention::isExpired).isPresent()) {
                 bucket.delete(key);
                 deleted.incrementAndGet();

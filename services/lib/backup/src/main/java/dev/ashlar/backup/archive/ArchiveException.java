@@ -3,10 +3,17 @@ package dev.ashlar.backup.archive;
 import java.io.IOException;
 
 /** The archive cannot give what was asked for, and another attempt will not change that. */
-public final class ArchiveException extends IOException {
+public sealed class ArchiveException extends IOException {
     private static final long serialVersionUID = 1;
 
     public ArchiveException(String message) {
         super(message);
     }
+
+/** An object of a base is damaged or missing. An older base may still recover the target. */
+static final class OfBase extends ArchiveException {
+private static final long serialVersionUID = 1;
+
+OfBase(ArchiveException cause) { super(cause.getMessage()); }
+}
 }

@@ -43,11 +43,11 @@ public record ArchiveTimeline(List<ChainIndex> chains, List<Period> periods, lon
         return periods.isEmpty() || periods.getLast().toMs() < lastChain().endMs();
     }
 
-    /** The newest base from which a target can be recovered. */
-    Optional<ObjectName.Base> baseFor(long targetMs) {
+    /** The bases from which a target can be recovered, newest first. */
+List<ObjectName.Base> basesFor(long targetMs) {
         return chains.stream()
-                .flatMap(chain -> chain.baseFor(targetMs).stream())
+                .flatMap(chain -> chain.basesFor(targetMs))
                 .filter(_ -> targetMs >= windowStartMs)
-                .max(Comparator.comparingLong(ObjectName.Base::usableMs));
+                .sorted(Comparator.comparingLong(ObjectName.Base::usableMs).reversed()).toList();
     }
 }

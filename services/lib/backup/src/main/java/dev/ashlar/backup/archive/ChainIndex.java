@@ -121,13 +121,12 @@ public final class ChainIndex {
                 : basesOf(stretches.getLast()).findFirst();
     }
 
-    /** The newest base from which a target can be recovered. */
-    Optional<ObjectName.Base> baseFor(long targetMs) {
+    /** The bases from which a target can be recovered. */
+Stream<ObjectName.Base> basesFor(long targetMs) {
         return stretches.reversed().stream()
                 .filter(stretch -> stretch.periods.stream().anyMatch(period -> period.contains(targetMs)))
                 .flatMap(this::basesOf)
-                .filter(base -> base.usableMs() <= targetMs)
-                .findFirst();
+                .filter(base -> base.usableMs() <= targetMs).distinct();
     }
 
     /** The periods that have cuts, a base, and all log objects between the two. */

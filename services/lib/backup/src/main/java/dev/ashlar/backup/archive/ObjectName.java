@@ -58,7 +58,9 @@ public sealed interface ObjectName {
     record Checkpoint(Chain chain, long fromMs, String id, int shard) implements ObjectName {
         @Override
         public String key() {
-            return chain.folder() + "checkpoints/" + Times.inName(fromMs) + "-" + id + "/" + shard;
+            return folder() + shard; }
+
+String folder() { return chain.folder() + "checkpoints/" + Times.inName(fromMs) + "-" + id + "/";
         }
     }
 

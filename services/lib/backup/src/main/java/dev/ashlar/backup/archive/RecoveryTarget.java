@@ -1,12 +1,14 @@
 package dev.ashlar.backup.archive;
 
+import java.io.IOException;
+import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
-/** A time that an archive can recover, and the base from which its replay begins. */
-public record RecoveryTarget(long timeMs, ObjectName.Base base) {
+/** A time that an archive can recover, and the bases from which its replay can begin, newest first. */
+public record RecoveryTarget(long timeMs, List<ObjectName.Base> bases) {
     private static final String LATEST = "latest";
 
     /**
@@ -37,12 +39,29 @@ public record RecoveryTarget(long timeMs, ObjectName.Base base) {
         if (fitting.isEmpty()) {
             throw outside(timelines, timeMs);
         }
-        return new RecoveryTarget(
-                timeMs,
-                only(fitting, Times.text(timeMs)).baseFor(timeMs).orElseThrow(() -> outside(timelines, timeMs)));
-    }
+        List<ObjectName.Base> bases = only(fitting, Times.text(timeMs)).basesFor(timeMs);
+if (bases.isEmpty()) { throw outside(timelines, timeMs); }
+return new RecoveryTarget(timeMs, bases);
+}
 
-    private static List<ArchiveTimeline> named(List<ArchiveTimeline> all, Optional<String> name)
+public ObjectName.Base base() { return bases.getFirst(); }
+
+/** A recovery from the first base of a target. It leaves nothing behind when it fails. */
+@FunctionalInterface
+public interface Attempt { void run(RecoveryTarget target) throws IOException; }
+
+/** Recovers from the newest intact base. The older bases of a chain replay to the same cut, and so to the same state. */
+public void recover(Attempt attempt, Consumer<String> warnings) throws IOException {
+List<ObjectName.Base> left = bases.stream().filter(each -> each.chain().equals(base().chain())).toList();
+while (true) {
+try { attempt.run(new RecoveryTarget(timeMs, left)); return; }
+catch (ArchiveException.OfBase damaged) {
+left = left.subList(1, left.size());
+if (left.isEmpty()) { throw damaged; }
+warnings.accept(damaged.getMessage() + ". The recovery starts again from the base of " + Times.text(left.getFirst().usableMs()) + ", which gives the same state");
+}}}
+
+private static List<ArchiveTimeline> named(List<ArchiveTimeline> all, Optional<String> name)
             throws ArchiveException {
         List<ArchiveTimeline> named = all.stream()
                 .filter(timeline -> name.isEmpty() || timeline.name().equals(name.get()))
@@ -68,7 +87,7 @@ public record RecoveryTarget(long timeMs, ObjectName.Base base) {
                             + range(List.of(timeline)));
         }
         long timeMs = timeline.periods().getLast().toMs();
-        return new RecoveryTarget(timeMs, timeline.baseFor(timeMs).orElseThrow());
+        return new RecoveryTarget(timeMs, timeline.basesFor(timeMs));
     }
 
     private static ArchiveException outside(List<ArchiveTimeline> timelines, long timeMs) {

@@ -16,7 +16,7 @@ public final class Archiver {
     /** Marks that are requested at the same time. The JDK keeps five idle connections to a store. */
     private static final int REQUESTS = 4;
 
-    private static final long REPORT_MS = 2_000;
+    
 
     /** Together within the grace period of a pod. */
     private static final Duration LAST_POLL = Duration.ofSeconds(3);
@@ -39,12 +39,12 @@ public final class Archiver {
             shipping.say("archiving " + connection.endpoints().getFirst() + " to " + archive.address());
             ExecutorService requests = Executors.newFixedThreadPool(
                     REQUESTS, Thread.ofPlatform().daemon().name("mark-", 0).factory());
-            Worker poller = new Worker("poller", new Poller(stores, cuts, requests, polling), failure);
+            Worker poller = new Worker("poller", new Poller(stores, cuts, requests, state, polling), failure);
             Worker shipper = new Worker(
-                    "shipper", new Shipper(stores, cuts, archive, state, settings.uploadEvery(), shipping), failure);
+                    "shipper", new Shipper(stores, cuts, archive, state, settings.uploadEvery(), shipping, System::nanoTime), failure);
             var unusedMaintenance =
-                    new Worker("maintenance", new Maintenance(stores, archive, state, settings, maintenance), failure);
-            var unusedReporter = new Worker("reporter", () -> report(stores, state), failure);
+                    new Worker("maintenance", new Maintenance(stores, archive, state, settings, maintenance, System::nanoTime), failure);
+            var unusedReporter = new Worker("reporter", new Reporter(stores, state, new Notes(log, "reporting")), failure);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 poller.stop(LAST_POLL);
                 shipper.stop(LAST_UPLOAD);
@@ -53,8 +53,5 @@ public final class Archiver {
         }
     }
 
-    private static long report(StoreClient stores, ArchiverState state) {
-        state.lastUpload().map(log -> log.chain().clusterId()).ifPresent(id -> stores.report(id, state.status(id)));
-        return REPORT_MS;
-    }
+    
 }

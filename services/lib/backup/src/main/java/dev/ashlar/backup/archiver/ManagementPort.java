@@ -1,5 +1,6 @@
 package dev.ashlar.backup.archiver;
 
+import dev.ashlar.common.cluster.ArchiveWarning;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,8 @@ final class ManagementPort implements AutoCloseable {
         this.tasks = tasks;
         // A client that sends half a request would otherwise hold a thread forever.
         System.setProperty("sun.net.httpserver.maxReqTime", "5");
-        server = HttpServer.create(address, 0);
+        try { server = HttpServer.create(address, 0); } catch (IOException failed) {
+throw new IOException("cannot listen on " + address.getHostString() + ":" + address.getPort() + " (" + failed.getMessage() + "): set another ASHLAR_MANAGEMENT_PORT or ASHLAR_MANAGEMENT_HOST", failed); }
         server.setExecutor(
                 Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().factory()));
         server.createContext("/q/metrics", exchange -> send(exchange, 200, metrics()));
@@ -55,7 +57,11 @@ final class ManagementPort implements AutoCloseable {
                 .append(header("failures_total", "counter", "Attempts that failed and were retried"));
         tasks.forEach(task ->
                 text.append("ashlar_archive_failures_total{task=\"" + task.task() + "\"} " + task.failures() + "\n"));
-        return text.toString();
+        text.append(header("gap_seconds_total", "counter", "Length of the gaps between polls")).append("ashlar_archive_gap_seconds_total " + state.gapMs() / 1_000 + "\n").append(header("warning", "gauge", "1 while a fault applies that the period does not show"));
+for (ArchiveWarning warning : ArchiveWarning.values()) {
+text.append("ashlar_archive_warning{reason=\"" + warning.code() + "\"} " + (status.warnings().contains(warning.code()) ? 1 : 0) + "\n");
+}
+return text.toString();
     }
 
     private static void gauge(StringBuilder text, String name, String help, long value) {

@@ -24,21 +24,23 @@ final class Poller implements Worker.Job {
     private static final int QUICK_RETRIES = 50;
 
     /** Secrets reach the pods at different times, so a short refusal is no reason to exit. */
-    private static final long DENIED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+    static final long DENIED_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     private final Source source;
     private final CutQueue cuts;
     private final ExecutorService requests;
     private final Notes notes;
+private final GapLog gaps;
     private Optional<Source.Cluster> cluster = Optional.empty();
     private long succeededNanos = System.nanoTime();
     private int failures;
 
-    Poller(Source source, CutQueue cuts, ExecutorService requests, Notes notes) {
+    Poller(Source source, CutQueue cuts, ExecutorService requests, ArchiverState state, Notes notes) {
         this.source = source;
         this.cuts = cuts;
         this.requests = requests;
         this.notes = notes;
+this.gaps = new GapLog(state, notes);
     }
 
     @Override
@@ -59,7 +61,8 @@ final class Poller implements Worker.Job {
                 throw new Worker.FatalException(failed.getMessage()
                         + ". ASHLAR_TOKEN needs the role admin, and ASHLAR_CA_FILE the CA of the stores");
             }
-            if (++failures > 3) {
+            gaps.failed(failed);
+if (++failures > 3) {
                 notes.failed(failed);
             }
             return failures < QUICK_RETRIES ? RETRY_MS : INTERVAL_MS;
@@ -84,6 +87,8 @@ final class Poller implements Worker.Job {
         if (tookMs >= Cut.PRECISION_MS) {
             throw new IOException("the poll took " + tookMs + " ms");
         }
-        cuts.add(new CutQueue.Polled(polled.id(), new Cut(answeredMs - tookMs, answeredMs, marks)));
+        Cut cut = new Cut(answeredMs - tookMs, answeredMs, marks);
+gaps.polled(cut);
+cuts.add(new CutQueue.Polled(polled.id(), cut));
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.backup.archiver;
 
+import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -45,6 +46,7 @@ final class Shipper implements Worker.Job {
     private final ArchiverState state;
     private final long intervalNanos;
     private final Notes notes;
+private final LongSupplier nanos;
 
     private Optional<OpenLog> open = Optional.empty();
 
@@ -61,18 +63,20 @@ final class Shipper implements Worker.Job {
     private OptionalInt nextTimeline = OptionalInt.empty();
 
     private long uploadDueNanos;
+private OptionalLong deniedSinceNanos = OptionalLong.empty();
     private OptionalLong releasedSinceNanos = OptionalLong.empty();
 
     /** When the open chain was read from the archive. An older cut may be behind another archiver's object. */
     private long resumedMs;
 
-    Shipper(Source source, CutQueue cuts, Archive archive, ArchiverState state, Duration interval, Notes notes) {
+    Shipper(Source source, CutQueue cuts, Archive archive, ArchiverState state, Duration interval, Notes notes, LongSupplier nanos) {
         this.source = source;
         this.cuts = cuts;
         this.archive = archive;
         this.state = state;
         this.intervalNanos = interval.toNanos();
         this.notes = notes;
+this.nanos = nanos;
     }
 
     @Override
@@ -90,11 +94,12 @@ final class Shipper implements Worker.Job {
                     advance(batch.getFirst());
                 }
             }
-            return 0;
+            deniedSinceNanos = OptionalLong.empty();
+return 0;
         } catch (IOException failed) {
-            if (Bucket.isDenied(failed)) {
+            if (isDeniedForLong(failed)) {
                 throw new Worker.FatalException(
-                        failed.getMessage() + ". The credentials must be allowed to list, read and write there");
+                        failed.getMessage() + ". The credentials must be valid, and allowed to list, read and write there");
             }
             // The queue may have dropped these cuts, if their cluster or history is gone.
             batch = List.of();
@@ -103,21 +108,27 @@ final class Shipper implements Worker.Job {
         }
     }
 
-    /** Uploads what has been polled, before the process ends. Gives up at the first failure. */
+    private boolean isDeniedForLong(IOException failure) {
+if (!Bucket.isDenied(failure)) { return false; }
+deniedSinceNanos = OptionalLong.of(deniedSinceNanos.orElseGet(nanos));
+return nanos.getAsLong() - deniedSinceNanos.getAsLong() > Poller.DENIED_NANOS_MAX;
+}
+
+/** Uploads what has been polled, before the process ends. Gives up at the first failure. */
     @Override
     public void finish() throws InterruptedException, Worker.FatalException {
         for (long pauseMs = 0;
                 pauseMs == 0 && !(fetched.isEmpty() && cuts.peek(1, 0).isEmpty()); ) {
             pauseMs = step();
         }
-        uploadDueNanos = System.nanoTime();
+        uploadDueNanos = nanos.getAsLong();
         if (uploading.isPresent() || isUploadDue()) {
             var unused = step();
         }
     }
 
     private boolean isUploadDue() {
-        return open.filter(log -> log.isFull() || (log.hasCuts() && System.nanoTime() - uploadDueNanos >= 0))
+        return open.filter(log -> log.isFull() || (log.hasCuts() && nanos.getAsLong() - uploadDueNanos >= 0))
                 .isPresent();
     }
 
@@ -125,7 +136,7 @@ final class Shipper implements Worker.Job {
         OpenLog log = open.orElseThrow();
         ObjectName.Log name = uploading.orElseGet(log::name);
         uploading = Optional.of(name);
-        long startNanos = System.nanoTime();
+        long startNanos = nanos.getAsLong();
         state.uploaded(name, archive.write(name, log.content()));
         uploading = Optional.empty();
         uploadDueNanos = startNanos + intervalNanos;
@@ -146,7 +157,7 @@ final class Shipper implements Worker.Job {
             OpenLog log = isSameCluster ? begin(polled, nextTimeline.getAsInt()) : resume(polled);
             open = Optional.of(log);
             nextTimeline = OptionalInt.empty();
-            uploadDueNanos = System.nanoTime();
+            uploadDueNanos = nanos.getAsLong();
         }
     }
 
@@ -220,8 +231,8 @@ final class Shipper implements Worker.Job {
                 log.add(shard, page);
             }
         } catch (Source.ReleasedException released) {
-            releasedSinceNanos = OptionalLong.of(releasedSinceNanos.orElseGet(System::nanoTime));
-            if (!released.isCertain && System.nanoTime() - releasedSinceNanos.getAsLong() < RELEASED_NANOS_MAX) {
+            releasedSinceNanos = OptionalLong.of(releasedSinceNanos.orElseGet(nanos));
+            if (!released.isCertain && nanos.getAsLong() - releasedSinceNanos.getAsLong() < RELEASED_NANOS_MAX) {
                 throw released;
             }
             notes.say(released.getMessage() + ". The archive has a gap from " + Times.text(log.lastMs()));

@@ -1,5 +1,6 @@
 package dev.ashlar.backup.file;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,7 +83,8 @@ public final class Contents {
             progress.add(item.isOfKeyspace() ? 0 : 1, 0);
             count(item, keyspace);
         });
-        progress.done();
+        progress.add(allKeys() - keys(), 0);
+progress.done();
     }
 
     /** Reads a backup to its end. Fails unless it is complete and intact. */
@@ -144,7 +146,10 @@ public final class Contents {
         return sharesKeys() ? Math.min(keysWithoutTtl, keysOfDefault()) : 0;
     }
 
-    /** Sum of {@link Keyspace#keys} over all keyspaces. */
+    /** Number of keys of both APIs, where a shared key counts once. */
+public long allKeys() { return keys() + etcdKeys() - keysInBothCounts(); }
+
+/** Sum of {@link Keyspace#keys} over all keyspaces. */
     public long etcdKeys() {
         return keyspaces.values().stream().mapToLong(Keyspace::keys).sum();
     }
@@ -196,8 +201,14 @@ public final class Contents {
         if (mark.filter(state -> state.startsWith(RESTORE_BEGUN)).isPresent()) {
             return Optional.of("comes from a partly restored cluster");
         }
-        return keys() + etcdKeys() - keysInBothCounts() > (mark.isPresent() ? 1 : 0)
+        return allKeys() > (mark.isPresent() ? 1 : 0)
                 ? Optional.empty()
                 : Optional.of("has no keys");
     }
+
+/** What a partial backup lacks, as a predicate. Such a backup is restored only when the user names its file. */
+public Optional<String> omission() {
+ExcludedKeyspaces excluded = ExcludedKeyspaces.of(header());
+return excluded.isEmpty() ? Optional.empty() : Optional.of("lacks " + excluded.words());
+}
 }

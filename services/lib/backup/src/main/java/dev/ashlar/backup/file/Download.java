@@ -1,5 +1,6 @@
 package dev.ashlar.backup.file;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -27,21 +28,24 @@ public final class Download {
     private Download() {}
 
     /** Writes a backup to a stream. The stream has a complete backup only if this method returns. */
-    public static Contents to(OutputStream out, ApiClient stores, Progress progress)
+    public static Contents to(OutputStream out, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
             throws IOException, InterruptedException {
-        try (InputStream in = stores.stream(PATH)) {
+        try (InputStream in = stores.stream(PATH + excluded.inQuery())) {
             Contents contents = Contents.verify(new Tee(in, out), progress);
-            out.flush();
+            if (contents.keyspaces().stream().anyMatch(saved -> excluded.names().contains(saved.name()))) {
+throw new IOException("a store before 0.4.0 cannot exclude a keyspace: finish the upgrade first");
+}
+out.flush();
             return contents;
         }
     }
 
     /** Writes a backup to a file, which gets its name only when it is complete and on the disk. */
-    public static Contents to(Path file, ApiClient stores, Progress progress) throws IOException, InterruptedException {
+    public static Contents to(Path file, ApiClient stores, ExcludedKeyspaces excluded, Progress progress) throws IOException, InterruptedException {
         Path part = part(file);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
-            Contents contents = toPart(part, stores, progress);
+            Contents contents = toPart(part, stores, excluded, progress);
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             return contents;
         } finally {
@@ -55,11 +59,11 @@ public final class Download {
     }
 
     /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
-    public static Contents toPart(Path part, ApiClient stores, Progress progress)
+    public static Contents toPart(Path part, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
             throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
             Contents contents =
-                    to(new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES), stores, progress);
+                    to(new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES), stores, excluded, progress);
             channel.force(true);
             return contents;
         }

@@ -30,6 +30,7 @@ public final class EtcdRow {
     private static final int KV_LEASE = 6;
     private static final int LEASE_ID = 1;
     private static final int LEASE_TTL_S = 2;
+private static final String PLAIN_BYTES = "application/octet-stream";
 
     private final byte[] row;
 
@@ -91,14 +92,19 @@ public final class EtcdRow {
         }
     }
 
-    public byte[] value() throws IOException {
+    public byte[] key() throws IOException { return keyValue().bytes(KV_KEY); }
+
+/** Whether the HTTP API has written the key with a content type, which etcd's API cannot write. */
+public boolean hasContentType() throws IOException { return !contentType().equals(PLAIN_BYTES); }
+
+public byte[] value() throws IOException {
         return keyValue().bytes(KV_VALUE);
     }
 
     /** The content type of a key; only the HTTP API writes another one than that of plain bytes. */
     public String contentType() throws IOException {
         byte[] type = new ProtoReader(row).message(ROW_KEY).bytes(SAVED_KEY_CONTENT_TYPE);
-        return type.length == 0 ? "application/octet-stream" : new String(type, StandardCharsets.UTF_8);
+        return type.length == 0 ? PLAIN_BYTES : new String(type, StandardCharsets.UTF_8);
     }
 
     /** The lease of a key, or the ID of a lease; 0 for none. */

@@ -1,5 +1,7 @@
 package dev.ashlar.backup.file;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.backup.BackupHeader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,8 +21,9 @@ import dev.ashlar.common.backup.BackupReader;
  * A backup in a directory or in a bucket. Backups are ordered by time and never by name, which a person can choose.
  *
  * @param createdMs when the backup began, according to its header; without a readable header, when it was stored
+ * @param isPartial whether keyspaces were excluded
  */
-public record StoredBackup(String name, long createdMs) {
+public record StoredBackup(String name, long createdMs, boolean isPartial) {
     public static final String SUFFIX = ".backup";
     public static final Comparator<StoredBackup> NEWEST_FIRST = Comparator.comparingLong(StoredBackup::createdMs)
             .thenComparing(StoredBackup::name)
@@ -36,9 +39,10 @@ public record StoredBackup(String name, long createdMs) {
     /** Reads the time from the first bytes of a backup. */
     public static StoredBackup of(String name, InputStream start, long storedMs) throws IOException {
         try {
-            return new StoredBackup(name, new BackupReader(start).header().createdMs());
+            BackupHeader header = new BackupReader(start).header();
+return new StoredBackup(name, header.createdMs(), !ExcludedKeyspaces.of(header).isEmpty());
         } catch (BackupException noHeader) {
-            return new StoredBackup(name, storedMs);
+            return new StoredBackup(name, storedMs, false);
         }
     }
 
@@ -63,8 +67,11 @@ public record StoredBackup(String name, long createdMs) {
         return backups;
     }
 
-    /** Whether the backup Job copies this backup and deletes it when it is old. It leaves other names alone. */
+    /**
+ * Whether the backup Job copies this backup and deletes it when it is old. It leaves other names alone, and partial
+ * backups, which must not displace complete ones.
+ */
     public boolean isRotated() {
-        return name.startsWith(PREFIX);
+        return name.startsWith(PREFIX) && !isPartial;
     }
 }

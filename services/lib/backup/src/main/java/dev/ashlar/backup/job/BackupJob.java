@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -79,7 +80,7 @@ final class BackupJob {
     private Contents download(ApiClient stores, Path part) throws IOException, InterruptedException {
         while (true) {
             try {
-                return Download.toPart(part, stores, Progress.inLog(System.out, "backup"));
+                return Download.toPart(part, stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, "backup"));
             } catch (IOException e) {
                 makeRoom(e);
             }

@@ -127,7 +127,7 @@ final class RestoreJob {
     /** The file that the path names, or the newest backup with keys. What the volume lacks comes from the bucket. */
     private Chosen choose(Path path) throws IOException {
         if (Files.isRegularFile(path)) {
-            return verified(path).orElseThrow(() -> new RefusedException("no backup with keys in " + path));
+            return verified(path, true).orElseThrow(() -> new RefusedException("no backup with keys in " + path));
         }
         Optional<Bucket> bucket = settings.bucket();
         try {
@@ -140,7 +140,7 @@ final class RestoreJob {
                     bucket.get().get(name, file);
                     System.out.println("restore: copied from " + bucket.get().address(name));
                 }
-                Optional<Chosen> chosen = verified(file);
+                Optional<Chosen> chosen = verified(file, file.equals(path));
                 if (chosen.isPresent()) {
                     return chosen.get();
                 }
@@ -163,14 +163,16 @@ final class RestoreJob {
                 .toList();
     }
 
-    private static Optional<Chosen> verified(Path file) throws IOException {
+    private static Optional<Chosen> verified(Path file, boolean isNamed) throws IOException {
         try {
             Contents contents = Contents.verify(file, Progress.inLog(System.out, "verify"));
-            if (contents.shortcoming().isEmpty()) {
+            Optional<String> unfit = contents.shortcoming().or(() -> isNamed ? Optional.empty() : contents.omission());
+if (unfit.isEmpty()) {
+contents.omission().ifPresent(what -> System.out.println("restore: the backup " + what));
                 return Optional.of(new Chosen(file, contents));
             }
             System.out.println(
-                    "restore: skipped, because it " + contents.shortcoming().get() + ": " + file);
+                    "restore: skipped, because it " + unfit.get() + ": " + file);
             return Optional.empty();
         } catch (BackupException damaged) {
             throw new RefusedException(

@@ -1,5 +1,7 @@
 package dev.ashlar.backup.restore;
 
+import dev.ashlar.common.backup.KeyOutcome;
+import java.nio.charset.StandardCharsets;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,7 +22,7 @@ import dev.ashlar.common.backup.BackupItem;
  * leases begin in {@code finish}. Every request may be sent twice. Not thread-safe.
  */
 final class KeyspaceWriter {
-    private static final int BODY_BYTES = 512 << 10;
+    static final int BODY_BYTES = 512 << 10;
     /** The last row of a keyspace of which the backup has nothing: revision 1. */
     private static final byte[] EMPTY_KEYSPACE = {0x20, 1};
     /** Stores refuse a keyspace that is in use with the code of a cluster that is not finalized, and these words. */
@@ -134,11 +136,24 @@ final class KeyspaceWriter {
         flush();
     }
 
-    private void write(byte[] row) throws InterruptedException {
+    /** Creates the keys that the keyspace lacks, while it serves its clients. Needs neither {@link #begin} nor {@link #finish}. */
+List<KeyOutcome> createMissing(List<byte[]> rows) throws InterruptedException {
+rows.forEach(this::append);
+Answer response = stores.send(post(backup + "&missing=true", body.toByteArray()));
+body.reset();
+if (response.status() == 400) { throw new RefusedException(Problem.of(response).getMessage() + " The restore of a prefix needs stores of 0.4.0 or later."); }
+if (!response.ok()) { throw Problem.of(response); }
+return new String(response.body(), StandardCharsets.UTF_8).lines().map(KeyOutcome::valueOf).toList();
+}
+
+private void write(byte[] row) throws InterruptedException {
         if (body.size() + row.length > BODY_BYTES) {
             flush();
         }
-        body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.length).array());
+        append(row); }
+
+private void append(byte[] row) {
+body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.length).array());
         body.writeBytes(row);
     }
 

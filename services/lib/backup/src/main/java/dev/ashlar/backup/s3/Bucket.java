@@ -1,5 +1,6 @@
 package dev.ashlar.backup.s3;
 
+import software.amazon.awssdk.core.ResponseInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,27 +30,38 @@ import dev.ashlar.backup.file.StoredBackup;
 public final class Bucket implements AutoCloseable {
     private static final Duration STALL = Duration.ofSeconds(60);
     /** Covers the header of a backup, which has its time. */
-    private static final String HEADER_RANGE = "bytes=0-1023";
+    private static final String HEADER_RANGE = "bytes=0-4095";
 
-    private static final int FORBIDDEN = 403;
+    private static final int ATTEMPTS = 6;
+
+/** Six attempts then outlast a fault of 8 to 15 s. */
+private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+
     private static final int NOT_FOUND = 404;
 
     private final S3Client s3;
     private final S3Location location;
+private final Retries retries;
+private final int partBytes;
 
-    private Bucket(S3Client s3, S3Location location) {
+    private Bucket(S3Client s3, S3Location location, Retries retries, int partBytes) {
         this.s3 = s3;
         this.location = location;
+this.retries = retries;
+this.partBytes = partBytes;
     }
 
     /** Opens the folder of a location. Sends no request. */
     public static Bucket open(S3Location location, Map<String, String> environment) throws IOException {
-        return open(location, environment, STALL);
+        return open(location, environment, STALL, FIRST_PAUSE);
     }
 
-    static Bucket open(S3Location location, Map<String, String> environment, Duration stall) throws IOException {
+    static Bucket open(S3Location location, Map<String, String> environment, Duration stall, Duration firstPause) throws IOException {
         try {
-            return new Bucket(S3Clients.of(location, environment, stall), location);
+            AwsSettings settings = new AwsSettings(environment);
+Retries retries = new Retries(settings.attempts().orElse(ATTEMPTS), firstPause);
+int partBytes = Upload.partBytes(settings);
+return new Bucket(S3Clients.of(location, settings, stall, retries), location, retries, partBytes);
         } catch (SdkException | IllegalArgumentException | IllegalStateException wrong) {
             throw new IOException("the settings of S3 cannot be used: " + wrong.getMessage(), wrong);
         }
@@ -115,12 +127,16 @@ public final class Bucket implements AutoCloseable {
 
     /** Begins a new object, which exists only after {@link Upload#complete}. */
     public Upload upload(String name) throws IOException {
-        return new Upload(s3, location.bucket(), location.folder() + name, address(name));
+        return upload(name, partBytes); }
+
+private Upload upload(String name, int bytesOfPart) throws IOException {
+return new Upload(s3, location.bucket(), location.folder() + name, address(name), bytesOfPart);
     }
 
     /** Copies a file into the folder, under its own name. */
     public void put(Path file) throws IOException {
-        try (Upload upload = upload(file.getFileName().toString())) {
+        int bytesOfPart = Math.max(partBytes, Math.toIntExact(Math.ceilDiv(Files.size(file), Upload.PARTS_MAX)));
+try (Upload upload = upload(file.getFileName().toString(), bytesOfPart)) {
             Files.copy(file, upload);
             upload.complete();
         }
@@ -139,38 +155,31 @@ public final class Bucket implements AutoCloseable {
                                 () -> new ByteArrayInputStream(bytes), bytes.length, "application/octet-stream")));
     }
 
-    /** The first bytes of an object; empty if it does not exist. A download that fails is retried. */
-    public Optional<byte[]> read(String name, int bytesMax) throws IOException {
-        return download(name, (response, body) -> {
-            byte[] bytes = body.readNBytes(bytesMax);
-            if (bytes.length < Math.min(bytesMax, response.contentLength())) {
-                throw new IOException("the download ended early");
-            }
-            return bytes;
-        });
-    }
+    /** The first bytes of an object; empty if it does not exist. */
+public Optional<byte[]> read(String name, int bytesMax) throws IOException {
+Optional<InputStream> content = stream(name);
+if (content.isEmpty()) { return Optional.empty(); }
+try (InputStream in = content.get()) { return Optional.of(in.readNBytes(bytesMax)); }
+}
 
-    /** The content of an object as it arrives; empty if it does not exist. A download that ends early throws. */
-    public Optional<InputStream> stream(String name) throws IOException {
-        return download(name, ResponseTransformer.<GetObjectResponse>toInputStream())
-                .map(body -> new CompleteStream(body, body.response().contentLength()));
-    }
+/** The content of an object as it arrives; empty if it does not exist. */
+public Optional<InputStream> stream(String name) throws IOException {
+try { return Optional.of(download(name)); } catch (NoSuchKeyException missing) { return Optional.empty(); }
+catch (SdkException failed) { throw failure(address(name), failed); }
+}
 
-    private <T> Optional<T> download(String name, ResponseTransformer<GetObjectResponse, T> reader) throws IOException {
-        try {
-            return Optional.of(
-                    s3.getObject(request -> request.bucket(location.bucket()).key(location.folder() + name), reader));
-        } catch (NoSuchKeyException missing) {
-            return Optional.empty();
-        } catch (SdkException failed) {
-            throw failure(address(name), failed);
-        }
-    }
+private InputStream download(String name) {
+return new ResumingDownload(address(name), retries, request(name, 0), offset -> call(name, () -> request(name, offset)));
+}
 
-    /** Receives the name of an object, and returns whether the listing continues. */
+private ResponseInputStream<GetObjectResponse> request(String name, long offset) {
+return s3.getObject(request -> request.bucket(location.bucket()).key(location.folder() + name).range(offset == 0 ? null : "bytes=" + offset + "-"));
+}
+
+/** Receives the name and size of an object, and returns whether the listing continues. */
     @FunctionalInterface
     public interface KeyVisitor {
-        boolean visit(String name) throws IOException;
+        boolean visit(String name, long bytes) throws IOException;
     }
 
     /** Visits the objects with a prefix in the order of their names, one page in memory. {@code after} may be empty. */
@@ -181,7 +190,7 @@ public final class Bucket implements AutoCloseable {
                             .prefix(folder + prefix)
                             .startAfter(after.isEmpty() ? null : folder + after))
                     .contents()) {
-                if (!visitor.visit(object.key().substring(folder.length()))) {
+                if (!visitor.visit(object.key().substring(folder.length()), object.size())) {
                     return;
                 }
             }
@@ -192,20 +201,15 @@ public final class Bucket implements AutoCloseable {
 
     /** Whether a failure of this class is a refusal of the credentials. */
     public static boolean isDenied(IOException failure) {
-        return failure.getCause() instanceof S3Exception refused && refused.statusCode() == FORBIDDEN;
+        return Retries.isDenied(failure.getCause());
     }
 
     /** Copies an object into a file. A download that fails leaves no file. */
     public void get(String name, Path file) throws IOException {
         Path part = file.resolveSibling(file.getFileName() + ".part");
-        try {
-            Files.deleteIfExists(part);
-            call(
-                    name,
-                    () -> s3.getObject(
-                            request -> request.bucket(location.bucket()).key(location.folder() + name),
-                            ResponseTransformer.toFile(part)));
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        try (InputStream in = call(name, () -> download(name))) {
+Files.copy(in, part, StandardCopyOption.REPLACE_EXISTING);
+Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(part);
         }

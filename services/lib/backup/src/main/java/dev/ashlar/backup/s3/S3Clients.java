@@ -21,16 +21,11 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Builds a client of the AWS SDK from environment variables and the AWS profile. */
 final class S3Clients {
-    private static final int ATTEMPTS = 6;
-    private static final int TEMPORARY_REDIRECT = 307;
-
     private S3Clients() {}
 
     /** @param stall how long a response may send nothing before its request is retried */
-    static S3Client of(S3Location location, Map<String, String> environment, Duration stall) throws IOException {
-        AwsSettings settings = new AwsSettings(environment);
-        Optional<URI> server = location.server().isPresent() ? location.server() : settings.endpoint();
-        int attempts = settings.attempts().orElse(ATTEMPTS);
+    static S3Client of(S3Location location, AwsSettings settings, Duration stall, Retries retries) throws IOException {
+Optional<URI> server = location.server().isPresent() ? location.server() : settings.endpoint();
         S3ClientBuilder client = S3Client.builder()
                 .region(Region.of(settings.setting("region", "AWS_REGION", "AWS_DEFAULT_REGION")
                         .orElse("us-east-1")))
@@ -43,18 +38,10 @@ final class S3Clients {
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .overrideConfiguration(all -> all.defaultProfileName(settings.profile())
-                        .retryStrategy(AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                                .maxAttempts(attempts)
-                                .retryOnException(S3Clients::isTemporaryRedirect)
-                                .build()));
-        return server.isPresent()
+                        .addExecutionInterceptor(new RetryableBodies()).retryStrategy(retries.strategy()));
+return server.isPresent()
                 ? client.endpointOverride(server.get()).build()
                 : client.crossRegionAccessEnabled(true).build();
-    }
-
-    /** S3 responds so while the address of a new bucket spreads. The SDK follows it only to another region of Amazon's. */
-    private static boolean isTemporaryRedirect(Throwable failure) {
-        return failure instanceof S3Exception refused && refused.statusCode() == TEMPORARY_REDIRECT;
     }
 
     /** A fixed key if there is one; otherwise the SDK's chain: web identity, profile, container, instance. */

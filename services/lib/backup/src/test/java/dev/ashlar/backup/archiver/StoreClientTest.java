@@ -1,5 +1,8 @@
 package dev.ashlar.backup.archiver;
 
+import dev.ashlar.backup.archive.ObjectName;
+import dev.ashlar.backup.archive.Chain;
+import dev.ashlar.common.cluster.ArchiveWarning;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -33,7 +36,9 @@ class StoreClientTest {
     private final List<HttpServer> stores = new ArrayList<>();
     private final Map<Integer, Integer> statuses = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
-    private StoreClient client;
+    private final Map<Integer, Long> clocksAheadMs = new ConcurrentHashMap<>();
+private volatile String warnings;
+private StoreClient client;
 
     private String address(int store) {
         return "127.0.0.1:" + stores.get(store).getAddress().getPort();
@@ -49,7 +54,9 @@ class StoreClientTest {
             stores.get(i).createContext("/v1/archive", exchange -> {
                 requests.add(store + " " + exchange.getRequestHeaders().getFirst("Authorization"));
                 exchange.getResponseHeaders().set("Ashlar-Leader", address(2));
-                exchange.sendResponseHeaders(statuses.get(store), 0);
+                warnings = exchange.getRequestHeaders().getFirst(ArchiveWarning.HEADER);
+if (clocksAheadMs.containsKey(store)) { exchange.getResponseHeaders().set(ArchiveWarning.CLOCK_HEADER, Long.toString(System.currentTimeMillis() + clocksAheadMs.get(store))); }
+exchange.sendResponseHeaders(statuses.get(store), 0);
                 exchange.getResponseBody().write(MARK.encode());
                 exchange.close();
             });
@@ -111,4 +118,22 @@ class StoreClientTest {
 
         assertThatThrownBy(() -> client.mark("c", 0)).isInstanceOf(Source.DeniedException.class);
     }
+
+/** The third store is of release 0.3.0, and sends no time. */
+@ParameterizedTest
+@CsvSource({"90000, 90000, s behind", "-90000, -90000, s ahead", "90000, 0, ''", "1500, 1500, ''"})
+void aClockThatDiffersFromAllStoresIsLoggedAndReported(long firstMs, long secondMs, String logged) {
+statuses.putAll(Map.of(0, 200, 1, 200, 2, 200));
+clocksAheadMs.putAll(Map.of(0, firstMs, 1, secondMs));
+ArchiverState state = new ArchiverState();
+state.uploaded(new ObjectName.Log(new Chain("c", 1, 0), 0, 1, 1, "id"), 0);
+List<String> lines = new ArrayList<>();
+Reporter reporter = new Reporter(client, state, new Notes(lines::add, "reporting"));
+
+reporter.step();
+reporter.step();
+
+assertThat(lines).hasSize(logged.isEmpty() ? 0 : 1).allMatch(line -> line.contains(logged));
+assertThat(warnings).isEqualTo(logged.isEmpty() ? "base_missing" : "base_missing,clock_skew");
+}
 }

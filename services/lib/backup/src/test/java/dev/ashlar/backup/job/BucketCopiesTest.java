@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.backup.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,16 @@ class BucketCopiesTest {
         assertThat(names()).containsExactly("ashlar-2.backup", "ashlar-3.backup", "kept.backup");
     }
 
-    private void update(int keep, int... times) throws IOException {
+    @Test
+void aPartialBackupDisplacesNoCompleteOne() throws IOException {
+s3.objects.put("team a/ashlar-9.backup", Samples.partialBackup(9));
+
+update(1, 1);
+
+assertThat(names()).containsExactly("ashlar-1.backup", "ashlar-9.backup");
+}
+
+private void update(int keep, int... times) throws IOException {
         for (int time : times) {
             Files.write(volume.resolve("ashlar-" + time + ".backup"), backup(time));
         }

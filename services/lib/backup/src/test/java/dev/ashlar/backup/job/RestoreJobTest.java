@@ -257,7 +257,19 @@ class RestoreJobTest {
         }
     }
 
-    private int run(Path path) {
+    @Test
+void aPartialBackupIsRestoredOnlyByItsName() throws IOException {
+Path partial = Files.write(directory.resolve("ashlar-9.backup"), Samples.partialBackup(9, item("a", "partial")));
+
+assertThat(run(directory)).isZero();
+assertThat(keys).containsEntry("a", "1");
+
+keys.clear();
+assertThat(run(partial)).isZero();
+assertThat(keys).containsEntry("a", "partial");
+}
+
+private int run(Path path) {
         return run(path, "20");
     }
 

@@ -22,7 +22,10 @@ public record BackupItem(String key, byte[] value, String contentType, long revi
         return new BackupItem("", new byte[0], name, quotaBytes, requestsPerS, 0);
     }
 
-    public boolean beginsKeyspace() {
+    /** Whether a backup can have a keyspace with this name. */
+public static boolean isKeyspaceName(String name) { return name.matches("[-a-z0-9]{1,63}"); }
+
+public boolean beginsKeyspace() {
         return isOfKeyspace() && !contentType.isEmpty();
     }
 

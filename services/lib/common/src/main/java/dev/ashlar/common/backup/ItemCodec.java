@@ -91,7 +91,7 @@ final class ItemCodec {
                     String name = text(in);
                     long quotaBytes = in.readLong();
                     int requestsPerS = in.readInt();
-                    if (!name.matches("[-a-z0-9]{1,63}") || quotaBytes < 0 || requestsPerS < 0) {
+                    if (!BackupItem.isKeyspaceName(name) || quotaBytes < 0 || requestsPerS < 0) {
                         throw frame.malformed();
                     }
                     items.add(BackupItem.keyspace(name, quotaBytes, requestsPerS));

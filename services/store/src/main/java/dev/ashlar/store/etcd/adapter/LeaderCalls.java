@@ -1,5 +1,7 @@
 package dev.ashlar.store.etcd.adapter;
 
+import dev.ashlar.etcd.proto.TxnResponse;
+import dev.ashlar.etcd.proto.TxnRequest;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -107,7 +109,12 @@ public class LeaderCalls {
                 });
     }
 
-    /** All keyspaces. */
+    /** Runs a transaction as a client of etcd's API without a login does. Returns whether its comparisons held. */
+public Future<Boolean> transact(int keyspace, TxnRequest request) {
+return ask(keyspace, Method.TXN, request, thisStore()).map(bytes -> read(() -> TxnResponse.parseFrom(bytes)).getSucceeded());
+}
+
+/** All keyspaces. */
     public Future<KeyspaceReport> report() {
         return sendOwn(EtcdRoute.REPORT, NONE, STATUS, administration::report)
                 .map(bytes -> read(() -> KeyspaceReport.parseFrom(bytes)));

@@ -33,7 +33,7 @@ import dev.ashlar.store.etcd.adapter.Problems;
 /**
  * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, in the order of the
  * backup. The first request may have none. With {@code check=true} it only says whether the cluster takes them. A request may
- * be sent twice.
+ * be sent twice. With {@code missing=true} the rows are {@link MissingKeys}.
  */
 @Singleton
 class RestoreRoute {
@@ -60,10 +60,12 @@ class RestoreRoute {
     }
 
     private void handle(HttpServerRequest request, String keyspace) {
-        QueryString query = QueryString.parse(request.query(), Set.of("backup", "check", "end_leases"));
+        QueryString query = QueryString.parse(request.query(), Set.of("backup", "check", "end_leases", "missing"));
         String backup = query.text("backup");
         boolean onlyCheck = query.flag("check");
         boolean endsLeases = query.flag("end_leases");
+boolean onlyMissing = query.flag("missing");
+if (onlyMissing && (onlyCheck || endsLeases)) { throw new ApiException(ErrorCode.INVALID_ARGUMENT, "parameter 'missing' goes with neither 'check' nor 'end_leases'"); }
         if (backup.isEmpty() || backup.length() > BACKUP_CHARS_MAX) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -75,7 +77,8 @@ class RestoreRoute {
                 request,
                 EtcdRoute.BYTES_MAX,
                 body -> calls.guarded(request, () -> {
-                    Restoration part = rows(request, body, backup).toBuilder()
+                    if (onlyMissing) { create(request, keyspace, new MissingKeys(rows(request, body, backup).getRowsList())); return; }
+Restoration part = rows(request, body, backup).toBuilder()
                             .setOnlyCheck(onlyCheck)
                             .setEndsLeases(endsLeases)
                             .build();
@@ -87,7 +90,11 @@ class RestoreRoute {
                 refused -> calls.fail(request, refused));
     }
 
-    private Future<?> restore(String keyspace, Restoration part, Actor actor) {
+    private void create(HttpServerRequest request, String keyspace, MissingKeys keys) {
+backends.number(keyspace).compose(number -> keys.create(leader, number)).onSuccess(outcomes -> request.response().putHeader("Content-Type", "text/plain").end(outcomes)).onFailure(failed -> calls.fail(request, Problems.of(failed)));
+}
+
+private Future<?> restore(String keyspace, Restoration part, Actor actor) {
         Future<?> applied = backends.number(keyspace)
                 .compose(number -> leader.apply(KeyspaceCommand.newBuilder()
                         .setKeyspace(number)

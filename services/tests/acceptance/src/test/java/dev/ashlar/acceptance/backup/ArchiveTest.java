@@ -110,21 +110,10 @@ class ArchiveTest {
         }
     }
 
-    /** Runs the commands of the guide in a shell, with the test's bucket, time and file. */
     private void runRecipe(ArchivedCluster archived, Instant before) throws IOException {
-        String guide = Files.readString(LocalCluster.home().resolve("docs/operations/point-in-time.md"));
-        List<String> commands = guide.substring(guide.indexOf("## Undo one deletion"))
-                .lines()
-                .dropWhile(line -> !line.startsWith("    "))
-                .takeWhile(line -> line.startsWith("    "))
-                .map(line -> line.replace("s3://my-bucket/ashlar/", ArchivedCluster.ARCHIVE)
-                        .replace("2027-01-31T14:05:09Z", before.toString())
-                        .replace("old.backup", archived.file().toString()))
-                .toList();
-        List<Ran> results = commands.stream()
-                .map(command -> AshlarCli.runInShell(archived.environment(), command))
-                .toList();
-        assertThat(results)
+        List<Ran> results = archived.runRecipe("## Undo one deletion", before);
+
+assertThat(results)
                 .as("diff finds differences, and import keeps a newer key: %s", results)
                 .extracting(Ran::exit)
                 .containsExactly(0, 0, 1, 3);

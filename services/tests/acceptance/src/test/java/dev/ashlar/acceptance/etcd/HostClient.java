@@ -34,7 +34,7 @@ public record HostClient(String host, String token) {
     }
 
     /** The first object of an answer. */
-    JsonNode call(ServerProcess store, String path, String body) {
+    public JsonNode call(ServerProcess store, String path, String body) {
         return call(store.etcdPort(), path, body);
     }
 

@@ -197,6 +197,11 @@ class ChartTest {
     }
 
     @Test
+void theWarningAboutAQuotaCountsTheLogReserve() throws Exception {
+assertThat(notes("{store: {storage: 4.5Gi}, etcd: {enabled: true, keyspaces: {a: {quota: 2GiB}}}," + " backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}}")).contains("fills up before the quota of a", "twice its data and one GiB");
+}
+
+@Test
     void theRetentionOfAllKeyspacesIsASettingOfTheStores() throws Exception {
         assertThat(variables(helm("{etcd: {enabled: true, retention: 500rev}}").only("StatefulSet/store")))
                 .containsEntry("ASHLAR_KEYSPACE_RETENTION", "500rev");

@@ -1,5 +1,7 @@
 package dev.ashlar.cli.command;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.error.ApiException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -30,6 +32,7 @@ public final class BackupCommand implements Command {
     private Session root;
     private String file;
     private boolean verify;
+private ExcludedKeyspaces excluded;
 
     @Override
     public Syntax syntax() {
@@ -43,7 +46,8 @@ public final class BackupCommand implements Command {
                         "Must not exist; - is standard output, with --verify standard input. s3://BUCKET/KEY is an"
                                 + " object in S3; in s3://BUCKET/FOLDER/ the backup is named by its time.")
                 .flag("--verify", "Check FILE, which exists; needs no cluster.")
-                .examples(
+                .option(ExcludedKeyspaces.OPTION, "NAMES", "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
+.examples(
                         "  ashlar backup ashlar-$(date +%F).backup",
                         "  ashlar backup s3://my-bucket/ashlar/               with the usual AWS_* variables",
                         "  ashlar backup - | gzip > ashlar.backup.gz          the exit code says whether it is complete",
@@ -55,6 +59,8 @@ public final class BackupCommand implements Command {
         root = session;
         file = given.text("FILE");
         verify = given.has("--verify");
+excluded = excluded(given);
+if (verify && !excluded.isEmpty()) { throw new CliException(ExitCode.USAGE, "--verify checks the whole file: leave " + ExcludedKeyspaces.OPTION + " out"); }
         Progress progress = Progress.onTerminal(root.terminal().err(), verify ? "verify" : "backup");
         try {
             Contents backup = verify ? checked(progress) : received(progress);
@@ -65,6 +71,7 @@ public final class BackupCommand implements Command {
             String cluster = backup.header().clusterId();
             int shards = backup.header().shards();
             long keys = backup.keys();
+ExcludedKeyspaces lacking = ExcludedKeyspaces.of(backup.header());
             to.println(
                     root.output() == OutputFormat.json
                             ? JsonValue.line(JsonValue.object(
@@ -77,8 +84,8 @@ public final class BackupCommand implements Command {
                                     "keys",
                                     keys,
                                     "etcd_keys",
-                                    backup.etcdKeys() == 0 ? null : backup.etcdKeys()))
-                            : file + ": complete, cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
+                                    backup.etcdKeys() == 0 ? null : backup.etcdKeys(), "excluded_keyspaces", lacking.isEmpty() ? null : lacking.names()))
+                            : file + (lacking.isEmpty() ? ": complete" : ": partial") + ", cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
                                     + etcdKeys(backup));
             return ExitCode.OK.number();
@@ -89,7 +96,12 @@ public final class BackupCommand implements Command {
         }
     }
 
-    private static String etcdKeys(Contents backup) {
+    private static ExcludedKeyspaces excluded(Given given) {
+try { return ExcludedKeyspaces.parse(given.has(ExcludedKeyspaces.OPTION) ? given.text(ExcludedKeyspaces.OPTION) : ""); }
+catch (ApiException invalid) { throw new CliException(ExitCode.USAGE, invalid.getMessage()); }
+}
+
+private static String etcdKeys(Contents backup) {
         if (backup.etcdKeys() == 0) {
             return "";
         }
@@ -132,13 +144,13 @@ public final class BackupCommand implements Command {
 
     private Contents received(Progress progress) throws IOException, InterruptedException {
         if (file.equals("-")) {
-            return Download.to(new Whole(root.terminal().out()), root.stores(), progress);
+            return Download.to(new Whole(root.terminal().out()), root.stores(), excluded, progress);
         }
         if (S3Location.isS3(file)) {
             return uploaded(S3Location.parse(file), progress);
         }
         refuseIf(Files.exists(Path.of(file)));
-        return Download.to(Path.of(file), root.stores(), progress);
+        return Download.to(Path.of(file), root.stores(), excluded, progress);
     }
 
     /** Streams the backup into the bucket, so that it needs no local disk space. */
@@ -148,7 +160,7 @@ public final class BackupCommand implements Command {
             file = bucket.address(name);
             refuseIf(bucket.exists(name));
             try (Upload upload = bucket.upload(name)) {
-                Contents backup = Download.to(upload, root.stores(), progress);
+                Contents backup = Download.to(upload, root.stores(), excluded, progress);
                 upload.complete();
                 return backup;
             }

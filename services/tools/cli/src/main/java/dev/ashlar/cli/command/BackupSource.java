@@ -38,7 +38,8 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
 
     /** Warns of a backup that the Jobs would neither keep nor restore. */
     static void warn(String name, Contents backup, Terminal terminal) {
-        backup.shortcoming().ifPresent(why -> terminal.err()
+        backup.omission().ifPresent(what -> terminal.err().println("warning: the backup " + name + " " + what));
+backup.shortcoming().ifPresent(why -> terminal.err()
                 .println("warning: the backup " + name + " " + why
                         + ". If the cluster has lost its data, keep the older backups and restore one of them"));
     }
@@ -75,7 +76,7 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
         for (StoredBackup backup : backups) {
             terminal.err().println(rank + bucket.address(backup.name()));
             BackupSource source = download(bucket, backup.name(), copy, terminal);
-            Optional<String> shortcoming = source.contents.shortcoming();
+            Optional<String> shortcoming = source.contents.shortcoming().or(source.contents::omission);
             if (!needsKeys || shortcoming.isEmpty()) {
                 return source;
             }

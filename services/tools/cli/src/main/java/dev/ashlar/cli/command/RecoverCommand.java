@@ -1,5 +1,7 @@
 package dev.ashlar.cli.command;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,9 @@ import dev.ashlar.launch.Service;
  * program, which has the state machine.
  */
 public final class RecoverCommand implements Command {
+/** Time for the store's program to delete its temporary files. */
+private static final long STOP_S = 20;
+
     @Override
     public Syntax syntax() {
         return new Syntax(
@@ -37,7 +42,8 @@ public final class RecoverCommand implements Command {
                 .flag("--list", "Show the periods that the archive can recover, and its gaps.")
                 .option("--at", "TIME", "A time with its zone, such as 2027-01-31T14:05:09Z, or 'latest'.")
                 .option("--timeline", "NAME", "The timeline of --list to use, when several have the time.")
-                .optional("FILE", "The backup to write; must not exist.")
+                .option(ExcludedKeyspaces.OPTION, "NAMES", "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
+.optional("FILE", "The backup to write; must not exist.")
                 .flag("--native", "In a checkout: run the native executable of the store instead of its jar.")
                 .examples(
                         "  ashlar recover --from s3://bucket/ashlar/ --list",
@@ -53,13 +59,22 @@ public final class RecoverCommand implements Command {
         command.add("recover");
         command.addAll(arguments);
         try {
-            return new ProcessBuilder(command).inheritIO().start().waitFor();
+            Process store = new ProcessBuilder(command).inheritIO().start();
+Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(store), "stop-recovery"));
+return store.waitFor();
         } catch (IOException e) {
             throw new CliException(ExitCode.REFUSED, "the store's program cannot be run: " + e.getMessage());
         }
     }
 
-    /** The arguments of the store's program. */
+    /** Passes SIGTERM on, which reaches only this process, unlike Ctrl-C. */
+private static void stop(Process store) {
+store.destroy();
+try { if (!store.waitFor(STOP_S, TimeUnit.SECONDS)) { store.destroyForcibly(); } }
+catch (InterruptedException interrupted) { Thread.currentThread().interrupt(); }
+}
+
+/** The arguments of the store's program. */
     private static List<String> arguments(Given given) {
         List<String> sources = given.texts("--from");
         List<String> arguments = new ArrayList<>();
@@ -77,14 +92,15 @@ public final class RecoverCommand implements Command {
         }
         if (given.has("--list")) {
             require(!given.has("FILE") && !given.has("--timeline"), "--list takes neither a FILE nor --timeline");
-            arguments.add("--list");
+            require(!given.has(ExcludedKeyspaces.OPTION), "--list does not take " + ExcludedKeyspaces.OPTION);
+arguments.add("--list");
             return arguments;
         }
         require(given.has("FILE"), "recover needs the FILE to write");
         require(
                 !given.text("FILE").equals("-") && !S3Location.isS3(given.text("FILE")),
                 "recover writes a file, not standard output or an object");
-        Stream.of("--at", "--timeline")
+        Stream.of("--at", "--timeline", ExcludedKeyspaces.OPTION)
                 .filter(given::has)
                 .forEach(option -> arguments.addAll(List.of(option, given.text(option))));
         arguments.add(given.path("FILE").toAbsolutePath().toString());
