@@ -81,6 +81,13 @@ spec:
           annotations:
             summary: '{{ $labels.pod }} has less than 512 MiB left'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarDescriptorsLow
+          expr: 'max by (namespace, pod) (ashlar_alarm{name="descriptors_low"}) == 1 or max by (namespace, pod) (ashlar_coordinator_descriptors_low) == 1'
+          for: 1m
+          labels: {severity: warning}
+          annotations:
+            summary: '{{ $labels.pod }} closes new connections: it is near its limit of open files'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarReplicaDamaged
           expr: 'max by (namespace) (ashlar_replicas_damaged) > 0 or max by (namespace, pod) (ashlar_alarm{name=~"replica_damaged|replica_unusable"}) == 1'
           for: 1m

@@ -36,6 +36,7 @@ import dev.ashlar.coordinator.bootstrap.Formation;
 import dev.ashlar.coordinator.bootstrap.FormationFile;
 import dev.ashlar.coordinator.bootstrap.GroupMembers;
 import dev.ashlar.coordinator.bootstrap.Peers;
+import dev.ashlar.coordinator.bootstrap.Rejoin;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
 import dev.ashlar.coordinator.state.Intent;
@@ -44,6 +45,7 @@ import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
 import dev.ashlar.node.config.ReportedVersion;
 import dev.ashlar.node.stop.RunMarker;
+import dev.ashlar.raft.state.StateDamagedException;
 
 /**
  * Lifecycle of the coordinator process.
@@ -328,9 +330,27 @@ public class CoordinatorNode {
             decideFormation();
         }
         if (content.formation().isPresent()) {
-            running = GroupStart.start(vertx, config, directory, file, content, peers, access);
-            waitingFor = "";
+            try {
+                running = GroupStart.start(vertx, config, directory, file, content, peers, access);
+                waitingFor = "";
+            } catch (StateDamagedException damaged) {
+                exitToRejoin(damaged.getMessage());
+            }
         }
+    }
+
+    /** Gives up a damaged disk if the other coordinators can replace it, as they replace a lost one. */
+    private void exitToRejoin(String damage) throws IOException, InterruptedException {
+        if (!Rejoin.isSafe(config.name(), content.formation().orElseThrow(), config.expect(), askPeers())) {
+            throw new IOException(damage + ". Nothing was changed. This coordinator rebuilds itself when it starts while"
+                    + " a majority of the coordinators serves");
+        }
+        Path aside = directory.setAside();
+        LOG.errorf(
+                "the state is damaged, and all data was moved to %s. The coordinator exits; its next start joins the"
+                        + " others as a new member. The damage: %s",
+                aside, damage);
+        exit();
     }
 
     private void decideFormation() throws IOException, InterruptedException {
@@ -430,8 +450,12 @@ public class CoordinatorNode {
 
     private void exit(String why) {
         LOG.errorf("the coordinator stops because of an error: %s", why);
-        exitCode = EXIT_STOPPED;
         marker.failed(why);
+        exit();
+    }
+
+    private void exit() {
+        exitCode = EXIT_STOPPED;
         loop.shutdown();
         Quarkus.asyncExit(EXIT_STOPPED);
     }

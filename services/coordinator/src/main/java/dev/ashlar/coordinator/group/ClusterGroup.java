@@ -2,6 +2,7 @@ package dev.ashlar.coordinator.group;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 
 import org.jboss.logging.Logger;
 
+import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.MemberProgress;
@@ -140,7 +142,15 @@ public final class ClusterGroup implements AutoCloseable {
 
     /** The raised {@link Alarms} of this coordinator. */
     public List<String> alarms() {
-        return diskFull() ? List.of(Alarms.DISK_FULL) : pulse().diskAlarm().stream().toList();
+        List<String> alarms = new ArrayList<>();
+        (diskFull() ? Optional.of(Alarms.DISK_FULL) : pulse().diskAlarm()).ifPresent(alarms::add);
+        if (ConnectionGuard.descriptorsLow()) {
+            alarms.add(Alarms.DESCRIPTORS_LOW);
+        }
+        if (!machine.fileDamage().isEmpty()) {
+            alarms.add(Alarms.STATE_DAMAGED);
+        }
+        return alarms;
     }
 
     /** See {@link ReplicatedGroup#progress()}. */

@@ -2,15 +2,16 @@ package dev.ashlar.coordinator.health;
 
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quarkus.runtime.StartupEvent;
+
 import dev.ashlar.access.Access;
+import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.tls.Certificates;
 import dev.ashlar.common.memory.ResidentMemory;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
@@ -78,6 +79,10 @@ public class Gauges {
                 "ashlar_voters_unhealthy",
                 "Voters of the shards and of the coordinators that are not healthy, as the leading coordinator knows",
                 r -> r.control().phases().map(phases -> unhealthyVoters(r, phases)).orElse(0L));
+        gauge(
+                "ashlar_coordinator_descriptors_low",
+                "1 while new connections may be closed for lack of file descriptors",
+                _ -> ConnectionGuard.descriptorsLow() ? 1 : 0);
         gauge("ashlar_coordinator_events", "Id of the newest event", r -> r.group()
                 .journal()
                 .newestId());

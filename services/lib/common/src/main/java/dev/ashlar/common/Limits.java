@@ -263,5 +263,8 @@ public final class Limits {
      */
     public static final int CONNECTIONS_PER_CLIENT_MAX = 4_096;
 
+    /** File descriptors that incoming connections leave free, unless a third of the process's limit is less. */
+    public static final int DESCRIPTORS_RESERVED_MAX = 8_192;
+
     private Limits() {}
 }

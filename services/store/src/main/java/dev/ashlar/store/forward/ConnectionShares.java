@@ -5,13 +5,17 @@ package dev.ashlar.store.forward;
  * leaves free, so it gets half of them at most, and always one. The last eighth is for batches. Belongs to one event loop.
  */
 final class ConnectionShares {
-    static final int SHARED = Forwarder.CONNECTIONS_PER_STORE_MAX * 7 / 8;
+    private final int shared = shared();
 
     private int used;
 
+    static int shared() {
+        return Forwarder.connectionsPerStore() * 7 / 8;
+    }
+
     /** Takes a connection for a sender that holds {@code held} already, if its share permits. */
     boolean tryTake(int held) {
-        if (held > 0 && held >= SHARED - used) {
+        if (held > 0 && held >= shared - used) {
             return false;
         }
         used++;

@@ -20,6 +20,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
@@ -44,7 +45,7 @@ public class Forwarder {
     /** On the response to a forwarded request: nothing was executed. The value is the leader's address, or empty. */
     public static final CharSequence NOT_LEADER = HttpHeaders.createOptimized("Ashlar-Not-Leader");
 
-    static final int CONNECTIONS_PER_STORE_MAX = 512;
+    private static final int CONNECTIONS_PER_STORE_MAX = 512;
     private static final int WAITING_PER_STORE_MAX = 4_096;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     // Shorter than the idle timeout of the server, so that no request uses a connection that the server is closing.
@@ -77,6 +78,11 @@ public class Forwarder {
      */
     public String leaderOf(int shard) {
         return leaders.address(shard, answers.get()::isSilent);
+    }
+
+    /** Size of an event loop's pool of connections to one store. A low limit of open files reduces it. */
+    static int connectionsPerStore() {
+        return Math.min(CONNECTIONS_PER_STORE_MAX, ConnectionGuard.poolSize());
     }
 
     String nameOf(String address) {
@@ -178,7 +184,7 @@ public class Forwarder {
         return access.client(
                 vertx,
                 new HttpClientOptions()
-                        .setMaxPoolSize(CONNECTIONS_PER_STORE_MAX)
+                        .setMaxPoolSize(connectionsPerStore())
                         .setMaxWaitQueueSize(WAITING_PER_STORE_MAX)
                         .setConnectTimeout(CONNECT_TIMEOUT_MS)
                         .setKeepAlive(true)

@@ -20,7 +20,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.StartupEvent;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.tls.Certificates;
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.memory.ResidentMemory;
 import dev.ashlar.raft.Pulse;
 import dev.ashlar.store.replica.IntegrityLoop;
@@ -99,6 +101,10 @@ public class StoreGauges {
         Gauge.builder("ashlar_alarm", replicas, all -> all.damaged().isEmpty() ? 0 : 1)
                 .description("1 while the alarm is raised")
                 .tag("name", "replica_damaged")
+                .register(registry);
+        Gauge.builder("ashlar_alarm", () -> ConnectionGuard.descriptorsLow() ? 1 : 0)
+                .description("1 while the alarm is raised")
+                .tag("name", Alarms.DESCRIPTORS_LOW)
                 .register(registry);
     }
 

@@ -4,15 +4,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.quarkus.runtime.Quarkus;
 import jakarta.annotation.PreDestroy;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+
+import io.quarkus.runtime.Quarkus;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.EventKinds;
@@ -307,6 +308,9 @@ public class StoreNode {
         replicas.all().stream()
                 .filter(replica -> replica.group().lacksDiskSpace())
                 .forEach(replica -> alarms.add(Alarms.NO_ROOM_FOR_SNAPSHOT + replica.shard()));
+        if (ConnectionGuard.descriptorsLow()) {
+            alarms.add(Alarms.DESCRIPTORS_LOW);
+        }
         replicas.problems().forEach((shard, problem) -> alarms.add("replica_unusable:" + shard));
         replicas.damaged().keySet().forEach(shard -> alarms.add("replica_damaged:" + shard));
         return new StoreStats(

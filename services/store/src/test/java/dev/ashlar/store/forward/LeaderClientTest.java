@@ -115,7 +115,7 @@ class LeaderClientTest {
                 .toList();
         store.send("big@7");
 
-        assertThat(sent).hasSizeLessThan(ConnectionShares.SHARED);
+        assertThat(sent).hasSizeLessThan(ConnectionShares.shared());
         assertThat(sent.getLast().requests()).containsExactly("big@7");
 
         while (!sent.isEmpty()) {
@@ -132,7 +132,7 @@ class LeaderClientTest {
         store.pass(Limits.WRITE_TIMEOUT_MS);
         sent.getFirst().lose();
 
-        assertThat(sent).hasSize(ConnectionShares.SHARED / 2);
+        assertThat(sent).hasSize(Math.ceilDiv(ConnectionShares.shared(), 2));
         assertThat(kindOf(flood.getLast().result())).isEqualTo(Kind.EXPIRED);
     }
 

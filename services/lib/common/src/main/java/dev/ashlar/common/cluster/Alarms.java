@@ -1,6 +1,6 @@
 package dev.ashlar.common.cluster;
 
-/** Names of the alarms that stores and coordinators raise about their disks. */
+/** Names of the alarms that stores and coordinators raise. */
 public final class Alarms {
     /** The disk is full: the process stores no entries. */
     public static final String DISK_FULL = "disk_full";
@@ -13,6 +13,12 @@ public final class Alarms {
 
     /** The store lacks the disk space to receive a replica; the number of the shard follows. */
     public static final String NO_ROOM_FOR_SNAPSHOT = "no_room_for_snapshot:";
+
+    /** Connections have taken all file descriptors that they may. Replicas are not affected. */
+    public static final String DESCRIPTORS_LOW = "descriptors_low";
+
+    /** A running coordinator has found damage in the files of its state. Its next start rebuilds it. */
+    public static final String STATE_DAMAGED = "state_damaged";
 
     private Alarms() {}
 }

@@ -1,7 +1,6 @@
 package dev.ashlar.common.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
@@ -12,12 +11,12 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -58,6 +57,11 @@ public final class DataDirectory implements AutoCloseable {
     private static final String OWNER_NEW = "owner.new";
     // Directory that exists in every new file system.
     private static final String LOST_AND_FOUND = "lost+found";
+    private static final String DAMAGED = "damaged";
+
+    /** Files with which a directory still counts as empty. */
+    private static final Set<String> NO_DATA = Set.of(LOCK, DISK_NEW, LOST_AND_FOUND, DAMAGED);
+
     private static final int DISK_ID_BYTES = 8;
     private static final long MEASURE_EVERY_NANOS = 60_000_000_000L;
 
@@ -232,6 +236,31 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Moves all data into the folder {@code damaged}, in the place of an earlier one, so that the next process starts with
+     * a new disk id. This process must then exit. The disk id goes first: after a crash, the remains are refused instead
+     * of being used under the old identity (S5).
+     *
+     * @return the folder
+     */
+    public synchronized Path setAside() throws IOException {
+        Path aside = path.resolve(DAMAGED);
+        FileTree.delete(aside);
+        Files.createDirectory(aside);
+        Files.move(path.resolve(DISK), aside.resolve(DISK));
+        try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ);
+                Stream<Path> files = Files.list(path)) {
+            directory.force(true);
+            for (Path file : files.toList()) {
+                if (!NO_DATA.contains(file.getFileName().toString())) {
+                    Files.move(file, aside.resolve(file.getFileName()));
+                }
+            }
+            directory.force(true);
+        }
+        return aside;
+    }
+
     /** Releases the lock. */
     @Override
     public void close() {
@@ -320,7 +349,7 @@ public final class DataDirectory implements AutoCloseable {
     private static void refuseStrangers(Path path) throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             var stranger = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !name.equals(LOCK) && !name.equals(DISK_NEW) && !name.equals(LOST_AND_FOUND))
+                    .filter(name -> !NO_DATA.contains(name))
                     .sorted()
                     .findFirst();
             if (stranger.isPresent()) {

@@ -3,10 +3,12 @@ package dev.ashlar.raft.engine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.raft.GroupStatus;
@@ -134,6 +136,40 @@ class WitnessTest extends SimClusterTest {
             assertThat(node.group(0).status().term()).isEqualTo(term);
             assertThat(node.group(0).leads()).isFalse();
         }
+    }
+
+    /** Any state but one may fail, among the other faults. A restart repairs a state. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void writesResumeAfterOverlappingFaults(int seed) {
+        cluster = new SimCluster(seed, 3 + seed % 3, 1, 10_000, directory);
+        SimOverlappingFaults faults = new SimOverlappingFaults(cluster, seed % 2 == 0);
+        cluster.startAll();
+        List<SimNode> all = cluster.nodes();
+        for (int round = 0; round < 4; round++) {
+            for (int i = 0; i < 3; i++) {
+                cluster.world.anyOf(all.subList(1, all.size())).state(0).damage();
+                faults.strike(cluster.world.anyOf(all));
+                write(5);
+                all.forEach(node -> cluster.read(0, node));
+            }
+
+            faults.repairOnly(all.subList(0, all.size() / 2 + 1));
+
+            List<Integer> before = cluster.acknowledgedPerGroup();
+            for (int second = 0; second < 60 && before.equals(cluster.acknowledgedPerGroup()); second++) {
+                write(1);
+            }
+            cluster.checkProgress(before);
+        }
+        all.forEach(SimNode::kill);
+        faults.repairOnly(all);
+        cluster.world.runFor(30 * SECOND);
+        cluster.checkConverged();
+    }
+
+    static IntStream seeds() {
+        return IntStream.rangeClosed(1, Integer.getInteger("ashlar.sim.seeds", 12));
     }
 
     private void form(int seed, int voters) {

@@ -13,6 +13,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import org.slf4j.Logger;
@@ -24,6 +25,7 @@ import dev.ashlar.common.Limits;
  * Watches every connection that a process accepts, on any port (S8).
  *
  * <ol>
+ *   <li>All connections together stay within the {@link ConnectionBudget}.
  *   <li>An address may have so many connections to one port; a further one is closed.
  *   <li>The head of an HTTP request must be whole within ten seconds of its first byte: a client that sends it a byte
  *       at a time is closed.
@@ -45,6 +47,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     private static volatile BiConsumer<ChannelHandlerContext, Runnable> beforeFirstRead = (first, requestRead) -> {};
 
+    /** Created at run time: a native image must not keep the clock and the limits of its build. */
+    private static ConnectionBudget budget;
+
     private record Client(int port, InetAddress address) {}
 
     private final int perClientMax = perClientMax(System.getenv().getOrDefault(SETTING, ""));
@@ -64,6 +69,23 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         beforeFirstRead = task;
     }
 
+    /** Whether connections have taken all file descriptors that they may, so that new ones may be closed. */
+    public static boolean descriptorsLow() {
+        return budget().isExhausted();
+    }
+
+    /** Maximum size of a pool of outgoing connections whose number depends on the clients. */
+    public static int poolSize() {
+        return budget().descriptors().poolSize();
+    }
+
+    private static synchronized ConnectionBudget budget() {
+        if (budget == null) {
+            budget = new ConnectionBudget(Descriptors::measure, System::nanoTime);
+        }
+        return budget;
+    }
+
     /**
      * Reads the setting.
      *
@@ -78,6 +100,11 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
             throw new IllegalArgumentException(SETTING + " is " + max + "; it must be at least 1");
         }
         return max;
+    }
+
+    @Override
+    public void postInitializeServerListenerChannel(ServerChannel listener) {
+        listener.pipeline().addFirst("ashlar-budget", new BudgetedAccepts(budget()));
     }
 
     @Override
@@ -139,6 +166,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     beforeFirstRead.accept(context, () -> heads.headSinceNanos = 0);
                 }
                 bytes += part.readableBytes();
+                BudgetedAccepts.noteRead(context.channel());
                 if (!heads.watching && context.pipeline().context(DECODER) != null) {
                     heads.watching = true;
                     context.pipeline().addAfter(DECODER, "ashlar-heads", heads);

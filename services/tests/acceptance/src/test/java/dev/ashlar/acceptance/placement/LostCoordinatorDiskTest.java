@@ -1,5 +1,7 @@
 package dev.ashlar.acceptance.placement;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 
 import org.junit.jupiter.api.Tag;
@@ -13,17 +15,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Coordinators lose their disks one after the other, until all founding disks are lost. Each coordinator comes back as
- * a new member by itself, and the state of the group is preserved.
+ * a new member by itself, and the state of the group is preserved. The last disk is not lost but damaged.
  */
 @Tag("faults")
 class LostCoordinatorDiskTest {
     @Test
-    void everyCoordinatorLosesItsDiskOnce() {
+    void everyCoordinatorLosesItsDiskOnce() throws IOException {
         try (LocalCluster cluster = LocalCluster.start("lost-coordinator-disk", new ClusterSize(1, 3, 1))) {
             String clusterId = Members.view(cluster).orElseThrow().clusterId();
             for (ServerProcess coordinator : cluster.coordinators()) {
                 coordinator.kill();
-                cluster.loseDisk(coordinator);
+                if (coordinator.equals(cluster.coordinators().getLast())) {
+                    damageUntilItGivesUpItsDisk(cluster, coordinator);
+                } else {
+                    cluster.loseDisk(coordinator);
+                }
                 coordinator.start();
                 // A coordinator is ready when it follows the leader; the cluster is healthy only when all coordinators
                 // answer.
@@ -36,6 +42,20 @@ class LostCoordinatorDiskTest {
                     .isPresent());
             assertThat(Members.view(cluster).orElseThrow().clusterId()).isEqualTo(clusterId);
         }
+    }
+
+    private static void damageUntilItGivesUpItsDisk(LocalCluster cluster, ServerProcess coordinator) throws IOException {
+        Files.writeString(coordinator.dataDir().resolve("state/CURRENT"), "damaged");
+        cluster.await("the damaged data to be set aside", () -> {
+            if (coordinator.isAlive()) {
+                return false;
+            }
+            boolean isSetAside = Files.exists(coordinator.dataDir().resolve("damaged/state/CURRENT"));
+            if (!isSetAside) {
+                coordinator.start();
+            }
+            return isSetAside;
+        });
     }
 
     private static boolean isWell(LocalCluster cluster, String clusterId) {

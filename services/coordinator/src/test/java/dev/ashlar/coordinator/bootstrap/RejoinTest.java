@@ -1,0 +1,41 @@
+package dev.ashlar.coordinator.bootstrap;
+
+import java.util.List;
+import java.util.Optional;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.common.cluster.Phase;
+import dev.ashlar.common.cluster.ProcessReport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RejoinTest {
+    private static final Formation FORMATION =
+            Formation.of(List.of("a.0000000000000001", "b.0000000000000002", "c.0000000000000003"));
+
+    @ParameterizedTest
+    @CsvSource({
+        "3, c, SERVING,     true,  true",
+        "3, c, STARTING,    true,  false",
+        "3, c, CATCHING_UP, true,  false",
+        "3, c, SERVING,     false, false",
+        "3, a, SERVING,     true,  false",
+        "3, b, SERVING,     true,  false",
+        "5, c, SERVING,     true,  false",
+    })
+    void needsAServingMajorityOfOthers(int expect, String name, Phase phase, boolean isSameCluster, boolean isSafe) {
+        List<Answer> answers = List.of(
+                answer("b", Phase.SERVING, FORMATION.clusterId()),
+                answer(name, phase, isSameCluster ? FORMATION.clusterId() : "other"));
+
+        assertThat(Rejoin.isSafe("a", FORMATION, expect, answers)).isEqualTo(isSafe);
+    }
+
+    private static Answer answer(String name, Phase phase, String cluster) {
+        ProcessReport process = new ProcessReport("1", 1, phase.word(), "", "", List.of());
+        return new Answer(name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process)));
+    }
+}

@@ -1,0 +1,153 @@
+package dev.ashlar.access.load;
+
+import java.net.InetAddress;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits incoming connections, so that they never take the file descriptors that the process itself needs (S8).
+ *
+ * <ol>
+ *   <li>A connection is admitted while more than the {@linkplain Descriptors#reserve reserve} is free, and then stays.
+ *   <li>Further connections enter a small overflow pool of their port. So a leak on one port leaves the others open.
+ *   <li>In a full pool, a new connection replaces one that is idle, or one of an address with many more connections.
+ *       So peers also get through on the port that they share with clients. Otherwise the new connection is refused.
+ * </ol>
+ *
+ * <p>Thread-safe.
+ */
+final class ConnectionBudget {
+    /** Longer than the pause between two heartbeats of a store. */
+    static final long IDLE_NANOS = 2_000_000_000L;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionBudget.class);
+    private static final long MEASURE_EVERY_NANOS = 1_000_000_000L;
+
+    /** Lengthens the pause between measurements, whose cost grows with the number of open descriptors. */
+    private static final long PAUSE_NANOS_PER_DESCRIPTOR = 200_000;
+
+    private static final long LOG_EVERY_NANOS = 60_000_000_000L;
+
+    /** An accepted connection. */
+    interface Connection {
+        int port();
+
+        InetAddress address();
+
+        /** When it was accepted, or has last received bytes. */
+        long activeNanos();
+
+        /** Begins to close it. {@link ConnectionBudget#closed} follows. */
+        void evict();
+    }
+
+    private final Supplier<Optional<Descriptors>> meter;
+    private final LongSupplier clock;
+    private final Map<InetAddress, Integer> byAddress = new HashMap<>();
+    private final Map<Integer, Set<Connection>> overflowByPort = new HashMap<>();
+
+    /** Evicted connections that still hold their descriptors. */
+    private final Set<Connection> closing = new HashSet<>();
+
+    private Descriptors descriptors = Descriptors.UNKNOWN;
+    private long connections;
+    private long connectionsMax = Integer.MAX_VALUE;
+    private long measuredNanos;
+    private long loggedNanos;
+
+    ConnectionBudget(Supplier<Optional<Descriptors>> meter, LongSupplier clock) {
+        this.meter = meter;
+        this.clock = clock;
+        this.measuredNanos = clock.getAsLong() - MEASURE_EVERY_NANOS;
+        this.loggedNanos = clock.getAsLong() - LOG_EVERY_NANOS;
+    }
+
+    /** Whether a new connection may stay. If so, {@link #closed} must follow. */
+    synchronized boolean admit(Connection connection) {
+        if (isExhausted()) {
+            warn();
+            Set<Connection> pool = overflowByPort.computeIfAbsent(connection.port(), _ -> new HashSet<>());
+            if (pool.size() >= descriptors.poolSize() && !evictFor(connection, pool)) {
+                return false;
+            }
+            pool.add(connection);
+        } else {
+            overflowByPort.clear();
+        }
+        connections++;
+        byAddress.merge(connection.address(), 1, Integer::sum);
+        return true;
+    }
+
+    private boolean evictFor(Connection newcomer, Set<Connection> pool) {
+        if (closing.size() >= descriptors.poolSize()) {
+            return false;
+        }
+        long now = clock.getAsLong();
+        int many = byAddress.getOrDefault(newcomer.address(), 0) + descriptors.poolSize();
+        Optional<Connection> victim = pool.stream()
+                .filter(other -> now - other.activeNanos() >= IDLE_NANOS || byAddress.get(other.address()) > many)
+                .max(Comparator.comparingLong(other -> now - other.activeNanos()));
+        victim.ifPresent(other -> {
+            pool.remove(other);
+            closing.add(other);
+            other.evict();
+        });
+        return victim.isPresent();
+    }
+
+    synchronized void closed(Connection connection) {
+        connections--;
+        byAddress.computeIfPresent(connection.address(), (_, count) -> count == 1 ? null : count - 1);
+        overflowByPort.values().forEach(pool -> pool.remove(connection));
+        closing.remove(connection);
+    }
+
+    /** Whether only the reserve is left. */
+    synchronized boolean isExhausted() {
+        measureIfDue();
+        return connections >= connectionsMax;
+    }
+
+    synchronized Descriptors descriptors() {
+        measureIfDue();
+        return descriptors;
+    }
+
+    private void measureIfDue() {
+        long now = clock.getAsLong();
+        if (now - measuredNanos >= Math.max(MEASURE_EVERY_NANOS, descriptors.open() * PAUSE_NANOS_PER_DESCRIPTOR)) {
+            measuredNanos = now;
+            meter.get().ifPresent(measured -> {
+                descriptors = measured;
+                long own = Math.max(0, measured.open() - connections);
+                connectionsMax = measured.limit() - measured.reserve() - own;
+            });
+        }
+    }
+
+    private void warn() {
+        long now = clock.getAsLong();
+        if (now - loggedNanos >= LOG_EVERY_NANOS) {
+            loggedNanos = now;
+            LOG.warn(
+                    "The limit of {} open files leaves no room for more than {} connections, so new ones may be closed."
+                            + " Most come from {}: check that client for a leak, or raise the limit (ulimit -n)",
+                    descriptors.limit(),
+                    connections,
+                    byAddress.entrySet().stream()
+                            .max(Map.Entry.comparingByValue())
+                            .map(most -> most.getKey().getHostAddress())
+                            .orElse("no address"));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package dev.ashlar.access.load;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import dev.ashlar.common.Limits;
+
+/**
+ * The file descriptors of this process.
+ *
+ * @param limit the number that it may have open
+ * @param open the number that it has open
+ */
+record Descriptors(long limit, long open) {
+    /** For a system that does not tell. */
+    static final Descriptors UNKNOWN = new Descriptors(Integer.MAX_VALUE, 0);
+
+    private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d{1,18}) ");
+    private static final int POOLS_IN_RESERVE = 16;
+    private static final int POOL_MIN = 8;
+
+    /** Reads both numbers. Empty outside Linux, and when no descriptor is free. */
+    static Optional<Descriptors> measure() {
+        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+            Matcher limit = LIMIT.matcher(Files.readString(Path.of("/proc/self/limits")));
+            return limit.find()
+                    ? Optional.of(new Descriptors(Long.parseLong(limit.group(1)), open.count()))
+                    : Optional.empty();
+        } catch (IOException | UncheckedIOException unknown) {
+            return Optional.empty();
+        }
+    }
+
+    /** Descriptors that ordinary connections leave free: for new files, outgoing connections and overflow pools. */
+    long reserve() {
+        return Math.min(limit / 3, Limits.DESCRIPTORS_RESERVED_MAX);
+    }
+
+    /** Size of a pool of connections that draws on the reserve. */
+    int poolSize() {
+        return (int) Math.max(POOL_MIN, reserve() / POOLS_IN_RESERVE);
+    }
+}
