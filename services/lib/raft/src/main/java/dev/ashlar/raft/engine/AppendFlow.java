@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.model.message.RaftMessage;
 import dev.ashlar.raft.wire.Codec;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import dev.ashlar.raft.wire.Entry;
  *   <li>While entries are in flight, a repeated request leaves without them, as a probe. Frames arrive in order, so a
  *       response to a probe shows that the entries or their acknowledgement were lost. Only then are they sent again.
  *   <li>A request has as many bytes as the follower last acknowledged in half an election timeout, since heartbeats
- *       queue behind the request.
+ *       queue behind the request. A {@link KeepAlive} shows that the disk is slow, and lifts that limit.
  * </ol>
  *
  * <p>Engine thread only.
@@ -43,6 +44,7 @@ final class AppendFlow {
         private long previousIndex;
         private long sentBytes;
         private long sentNanos;
+        private boolean awaitsDisk;
     }
 
     AppendFlow(Timing timing) {
@@ -62,14 +64,10 @@ final class AppendFlow {
         }
         int count = 0;
         long bytes = 0;
-        for (LogEntry entry : entries) {
-            int size = ((Entry) entry).payloadBytes();
-            if (count > 0 && bytes + size > window.limitBytes) {
-                break;
-            }
-            bytes += size;
-            count++;
+        while (count < entries.size() && bytes < window.limitBytes) {
+            bytes += ((Entry) entries.get(count++)).payloadBytes();
         }
+        window.awaitsDisk = false;
         window.sequence = sequence;
         window.previousIndex = request.getPreviousLogIndex();
         window.sentBytes = bytes;
@@ -82,15 +80,19 @@ final class AppendFlow {
      *
      * @return whether the entries in flight were lost, so that the caller should send the next request
      */
-    boolean responded(RaftNodeImpl node, RaftEndpoint from, long sequence, long nowNanos) {
+    boolean responded(RaftNodeImpl node, RaftMessage response, long sequence, long nowNanos) {
         LeaderState leader = node.state().leaderState();
-        FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(from);
+        FollowerState follower = leader == null ? null : leader.getFollowerStateOrNull(response.getSender());
         Window window = windows.get(follower);
-        if (window == null || window.sequence == 0 || sequence < window.sequence) {
+        if (window == null || window.sequence == 0) {
+            return false;
+        }
+        if (sequence < window.sequence) {
+            window.awaitsDisk |= KeepAlive.is(response);
             return false;
         }
         boolean lost = sequence > window.sequence;
-        long fitting = window.sentBytes * (timing.electionTimeoutNanos() / 2) / Math.max(1, nowNanos - window.sentNanos);
+        long fitting = window.awaitsDisk ? Long.MAX_VALUE : window.sentBytes * (timing.electionTimeoutNanos() / 2) / Math.max(1, nowNanos - window.sentNanos);
         window.limitBytes = Math.clamp(lost ? 0 : fitting, LIMIT_BYTES_MIN, Codec.APPEND_BYTES_SOFT_MAX);
         window.sequence = 0;
         // MicroRaft would wait for the response to the last probe.

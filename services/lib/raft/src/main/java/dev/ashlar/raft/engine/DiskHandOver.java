@@ -25,11 +25,11 @@ import dev.ashlar.raft.wire.Operation;
  *   <li>A leader proposes nothing while a sync runs, but its heartbeats need no disk. Without this class it would stay
  *       leader and accept no writes.
  *   <li>The leader probes the other disks with an entry of its own, which a follower confirms only after its fdatasync.
- *   <li>When enough voters for an election quorum have confirmed the entry, one of them takes over. The transfer does
- *       not need the local disk.
- *   <li>When fewer have confirmed it, no other leader could write either. This replica stays leader, so that reads
- *       continue.
- *   <li>A leader with a degraded disk ({@link DiskSpeed}) also demands that those voters confirm {@link #FAST_PROBES}
+ *   <li>When the entry is committed, a voter that has confirmed it takes over. The transfer does not need the local
+ *       disk.
+ *   <li>Otherwise this replica stays leader, so that reads continue. If the missing voters are only cut off from this
+ *       leader, the followers abandon it ({@link StalledLeader}).
+ *   <li>A leader with a degraded disk ({@link DiskSpeed}) demands that an election quorum confirms {@link #FAST_PROBES}
  *       probes in a row {@link #TIMES_FASTER} times faster than its own sync. Equally slow disks never pass that test.
  * </ol>
  *
@@ -89,8 +89,7 @@ final class DiskHandOver {
             probeIndex = UNKNOWN;
             refused.clear();
         }
-        int needed = raft.leaderElectionQuorumSize();
-        if (raft.remoteVotingMembers().size() < needed) {
+        if (raft.remoteVotingMembers().size() < raft.leaderElectionQuorumSize()) {
             return;
         }
         if (!probed) {
@@ -98,7 +97,7 @@ final class DiskHandOver {
             return;
         }
         List<RaftEndpoint> confirmed = votersWith(probeIndex);
-        if (confirmed.size() >= needed) {
+        if (!confirmed.isEmpty()) {
             handOver(confirmed, "hangs", nowNanos);
         }
     }

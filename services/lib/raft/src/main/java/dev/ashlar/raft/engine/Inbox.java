@@ -145,7 +145,7 @@ final class Inbox {
         }
         group.leadership().acknowledged(from, response.getTerm(), envelope.echoNanos(), promiseNanos);
         port.answered(from, envelope.sentNanos());
-        if (port.flow().responded(group.node(), from, sequence, engine.now())) {
+        if (port.flow().responded(group.node(), response, sequence, engine.now())) {
             engine.local(() -> {
                 if (!group.isStopped() && group.leads()) {
                     group.node().sendAppendEntriesRequest(from);

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.model.message.RaftMessage;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 
@@ -12,6 +13,10 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
  */
 final class KeepAlive {
     private KeepAlive() {}
+
+    static boolean is(RaftMessage message) {
+        return message instanceof AppendEntriesSuccessResponse response && response.getLastLogIndex() == 0 && response.getFlowControlSequenceNumber() == 0;
+    }
 
     static AppendEntriesSuccessResponse of(RaftNodeImpl raft, AppendEntriesSuccessResponse answer) {
         return raft.getModelFactory()

@@ -18,16 +18,10 @@ class AppendFlowTest extends SimScenarioTest {
 
     @Test
     void eachEntryCrossesASlowLinkOnceAndTheFollowerKeepsItsLeader() {
-        cluster = new SimCluster(7, 3, 1, 1_000, directory);
-        cluster.segmentBytes = 8 << 20;
-        cluster.logTargetBytes = 64 << 20;
-        begin();
+        startWithLargeLog();
         cluster.world.rule(a.id, b.id, SimWorld.Rule.slow(2_000_000, SECOND / 50));
 
-        for (int i = 0; i < 120; i++) {
-            cluster.submit(0, VALUE_BYTES);
-            cluster.world.runFor(SECOND / 200);
-        }
+        writeTwelveMegabytes();
         // The link needs six seconds.
         for (int i = 0; i < 70; i++) {
             cluster.world.runFor(SECOND / 10);
@@ -37,6 +31,17 @@ class AppendFlowTest extends SimScenarioTest {
         assertThat(cluster.acknowledgedCount()).isEqualTo(120);
         cluster.checkConverged();
         assertThat(cluster.world.sentBytes(a.id, b.id)).isLessThan(125 * VALUE_BYTES);
+    }
+
+    @Test
+    void aSlowDiskGetsLargeRequests() {
+        startWithLargeLog();
+        b.syncDelayNanos = SECOND;
+
+        writeTwelveMegabytes();
+        cluster.world.runFor(5 * SECOND);
+
+        cluster.checkConverged();
     }
 
     @Test
@@ -51,5 +56,19 @@ class AppendFlowTest extends SimScenarioTest {
         cluster.world.runFor(SECOND / 3);
 
         assertThat(cluster.acknowledgedCount()).isOne();
+    }
+
+    private void startWithLargeLog() {
+        cluster = new SimCluster(7, 3, 1, 1_000, directory);
+        cluster.segmentBytes = 8 << 20;
+        cluster.logTargetBytes = 64 << 20;
+        begin();
+    }
+
+    private void writeTwelveMegabytes() {
+        for (int i = 0; i < 120; i++) {
+            cluster.submit(0, VALUE_BYTES);
+            cluster.world.runFor(SECOND / 200);
+        }
     }
 }

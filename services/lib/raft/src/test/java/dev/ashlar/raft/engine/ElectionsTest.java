@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -50,9 +52,10 @@ class ElectionsTest extends SimScenarioTest {
     }
 
 
-    @Test
-    void aFollowerAbandonsALeaderThatCannotCommitWhenAnotherVoterIsAvailable() {
-        start(3);
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5, 6})
+    void aLeaderWhoseDiskHangsIsReplacedAlthoughItIsCutFromAVoter(int voters) {
+        start(voters);
 
         a.diskHangs();
         cluster.world.isolate(a.id, Set.of(c.id));
