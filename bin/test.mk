@@ -1,6 +1,6 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := all modules acceptance quick faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := all modules acceptance quick faults partial-faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) test-measure drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
@@ -35,6 +35,12 @@ test-acceptance: build
 test-faults: $(PROGRAMS)
 	$(CLEAR_REPORTS)
 	$(call tagged,faults | campaign$(if $(NATIVE), | native),$(ON_NATIVE))
+
+# CELLS is a regular expression for names such as slow-disk/leader/alone. CLUSTERS run at the same time.
+test-partial-faults: CLUSTERS = $(if $(NATIVE),3,1)
+test-partial-faults: $(PROGRAMS)
+	$(CLEAR_REPORTS)
+	$(call tagged,partial-faults,$(if $(CELLS),-Dashlar.partial.cells='$(CELLS)') -Dashlar.partial.clusters=$(CLUSTERS) $(ON_NATIVE))
 
 test-campaigns: build
 	$(CLEAR_REPORTS)

@@ -23,13 +23,26 @@ public final class Cable implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final String host;
+    private final Shaper shaper;
     private final List<ServerSocket> servers = new CopyOnWriteArrayList<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition mended = lock.newCondition();
     private boolean isCut;
 
-    private Cable(String host) {
+    /** Delays the bytes on a cable. */
+    public interface Shaper {
+        /**
+         * Returns when bytes may pass.
+         *
+         * @param dialer source address of the connection
+         * @param isInbound whether the bytes come from the dialer
+         */
+        void pass(InetAddress dialer, boolean isInbound, int bytes) throws InterruptedException;
+    }
+
+    private Cable(String host, Shaper shaper) {
+        this.shaper = shaper;
         this.host = host;
     }
 
@@ -40,7 +53,12 @@ public final class Cable implements AutoCloseable {
      * @param environment settings of the store
      */
     public static Cable to(int ordinal, Map<String, String> environment) {
-        Cable cable = new Cable("127.0.1." + (ordinal + 1));
+        return to(ordinal, environment, (_, _, _) -> {});
+    }
+
+    /** The same with further faults. */
+    public static Cable to(int ordinal, Map<String, String> environment, Shaper shaper) {
+        Cable cable = new Cable("127.0.1." + (ordinal + 1), shaper);
         for (String port : List.of("QUARKUS_HTTP_PORT", "ASHLAR_PEER_PORT")) {
             cable.serve(Integer.parseInt(environment.get(port)));
         }
@@ -79,24 +97,28 @@ public final class Cable implements AutoCloseable {
             sockets.add(to);
             from.setTcpNoDelay(true);
             to.setTcpNoDelay(true);
-            Thread.ofVirtual().start(() -> pump(to, from));
-            pump(from, to);
+            Thread.ofVirtual().start(() -> pump(to, from, false));
+            pump(from, to, true);
         } catch (IOException refused) {
             close(from);
         }
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, boolean isInbound) {
+        InetAddress dialer = (isInbound ? from : to).getInetAddress();
         byte[] buffer = new byte[BUFFER_BYTES];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 passWhenWhole();
+                shaper.pass(dialer, isInbound, read);
                 out.write(buffer, 0, read);
             }
         } catch (IOException ended) {
             // Either side has closed the connection, which ends it for both.
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
         } finally {
             close(from);
             close(to);

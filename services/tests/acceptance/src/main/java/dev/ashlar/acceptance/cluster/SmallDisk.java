@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** A file system of 64 MiB in memory, for a store that is to run out of disk space. Not thread-safe. */
+/** A small file system in memory, for a store that is to run out of disk space. Not thread-safe. */
 public final class SmallDisk implements AutoCloseable {
     private static final int MIB = 1 << 20;
 
@@ -20,9 +20,14 @@ public final class SmallDisk implements AutoCloseable {
 
     /** Mounts the file system. Without the right to do so, prints that and returns an empty result. */
     public static Optional<SmallDisk> mount() {
+        return mount(64);
+    }
+
+    /** The same with another size than 64 MiB. */
+    public static Optional<SmallDisk> mount(int sizeMib) {
         try {
             Path path = Files.createTempDirectory("small-disk");
-            if (run("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", path.toString()) == 0) {
+            if (run("mount", "-t", "tmpfs", "-o", "size=" + sizeMib + "m", "tmpfs", path.toString()) == 0) {
                 return Optional.of(new SmallDisk(path));
             }
             Files.delete(path);

@@ -21,7 +21,7 @@ import dev.ashlar.acceptance.history.Outcome;
  *
  * <ol>
  *   <li>A value is its number in ASCII, padded to {@value #VALUE_BYTES} bytes.
- *   <li>503, 429 and a refused connection mean that nothing happened: {@link Outcome.Failed}.
+ *   <li>503, 507, 429 and a refused connection mean that nothing happened: {@link Outcome.Failed}.
  *   <li>504, a broken connection or a timeout leave the outcome open: {@link Outcome.Unknown}.
  *   <li>Any other answer is a fault of the store, and is thrown.
  * </ol>
@@ -87,7 +87,7 @@ public final class KvClient implements KeyClient {
                 response.headers().firstValue("ETag").isPresent()
                         ? new Outcome.Mismatch(revision(response))
                         : new Outcome.Absent();
-            case 429, 503 -> new Outcome.Failed();
+            case 429, 503, 507 -> new Outcome.Failed();
             case 504 -> new Outcome.Unknown();
             default ->
                 throw new IllegalStateException(

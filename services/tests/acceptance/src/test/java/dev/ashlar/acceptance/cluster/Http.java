@@ -68,8 +68,20 @@ public record Http(String url, String token) {
 
     /** The lines of an endless response. The caller closes the stream. */
     public Stream<String> lines(String path, String... headers) {
-        HttpResponse<Stream<String>> response = send("GET", path, "", BodyHandlers.ofLines(), headers);
-        new Response("GET " + url + path, response.statusCode(), "").is(200);
+        return stream("GET", path, "", headers);
+    }
+
+    /** The same for a POST. */
+    public Stream<String> postLines(String path, String body, String... headers) {
+        return stream("POST", path, body, headers);
+    }
+
+    private Stream<String> stream(String method, String path, String body, String... headers) {
+        HttpResponse<Stream<String>> response = send(method, path, body, BodyHandlers.ofLines(), headers);
+        if (response.statusCode() != 200) {
+            response.body().close();
+        }
+        new Response(method + " " + url + path, response.statusCode(), "").is(200);
         return response.body();
     }
 

@@ -1,23 +1,19 @@
 package dev.ashlar.acceptance.integrity;
 
+import dev.ashlar.acceptance.cluster.TableFiles;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +43,7 @@ class DamagedDiskTest {
             ServerProcess victim = leader(cluster);
             // An ordinary stop flushes the state to the table files.
             victim.terminate();
-            flip(cluster.data(victim));
+            TableFiles.flipByte(cluster.data(victim).resolve("shards"));
             victim.start();
             cluster.await(
                     victim.name() + " to answer", () -> cluster.view(victim).isPresent());
@@ -112,22 +108,6 @@ class DamagedDiskTest {
                 .map(store -> store.substring(0, store.lastIndexOf('.')))
                 .findFirst()
                 .orElse("");
-    }
-
-    /** Flips a byte in a data block of the store's largest table file. */
-    private static void flip(Path data) throws IOException {
-        try (Stream<Path> files = Files.walk(data.resolve("shards"))) {
-            Path table = files.filter(file -> file.toString().endsWith(".sst"))
-                    .max(Comparator.comparingLong(file -> file.toFile().length()))
-                    .orElseThrow();
-            try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "rw")) {
-                long at = file.length() / 3;
-                file.seek(at);
-                int was = file.read();
-                file.seek(at);
-                file.write(was ^ 0x20);
-            }
-        }
     }
 
     /** Reads from the store's own replica, whichever store leads. A value that cannot be read there gives an error. */

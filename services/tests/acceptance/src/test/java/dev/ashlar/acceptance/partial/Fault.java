@@ -1,0 +1,121 @@
+package dev.ashlar.acceptance.partial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ashlar.acceptance.cluster.Http;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.TableFiles;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The partial faults, and how each is injected. */
+enum Fault {
+    SLOW_DISK,
+    HANGING_DISK,
+    FULL_DISK,
+    IO_ERROR,
+    SLOW_LINK,
+    ONE_WAY_LINK,
+    CUT_FROM_PEER,
+    DESCRIPTORS,
+    DAMAGED_BLOCK;
+
+    private static final int VALUE_BYTES = 100_000;
+
+    /** Time that the slow link needs for the burst of writes, in seconds. */
+    private static final int BACKLOG_S = 10;
+
+    /** Starts the fault, and returns what removes its cause. */
+    Closeable inject(FaultyCluster cluster, Roles roles) throws IOException {
+        ServerProcess victim = roles.victim();
+        Network network = cluster.network();
+        return switch (this) {
+            case SLOW_DISK, HANGING_DISK -> {
+                cluster.delaySyncs(victim, this == SLOW_DISK ? Duration.ofMillis(700) : Duration.ofDays(1));
+                yield () -> cluster.delaySyncs(victim, Duration.ZERO);
+            }
+            case FULL_DISK -> {
+                cluster.disk(victim).fill();
+                yield cluster.disk(victim)::makeRoom;
+            }
+            case IO_ERROR -> {
+                cluster.failOneSync(victim);
+                yield () -> {};
+            }
+            case SLOW_LINK -> {
+                network.slowDown(victim);
+                if (victim.isStore()) {
+                    // A leader sends each entry twice.
+                    int copies = victim == roles.leader() ? 2 : 1;
+                    write(roles.leader(), FaultyCluster.KEYSPACE, BACKLOG_S * Network.SLOW_BYTES_PER_S / copies);
+                }
+                yield network::repair;
+            }
+            case ONE_WAY_LINK -> {
+                network.cutInbound(victim);
+                yield network::repair;
+            }
+            case CUT_FROM_PEER -> {
+                network.cut(roles.leader(), roles.sick());
+                yield network::repair;
+            }
+            case DESCRIPTORS -> leakConnections(victim);
+            case DAMAGED_BLOCK -> {
+                damage(victim);
+                yield () -> {};
+            }
+        };
+    }
+
+    private static void write(ServerProcess store, String keyspace, int bytes) {
+        byte[] random = new byte[VALUE_BYTES / 4 * 3];
+        for (int i = 0; i < bytes / VALUE_BYTES; i++) {
+            ThreadLocalRandom.current().nextBytes(random);
+            Http.Response put = FaultyCluster.api(store)
+                    .send("PUT", keyspace + "/kv/bulk-" + i, Base64.getEncoder().encodeToString(random));
+            assertThat(put.status()).as("%s", put).isIn(200, 201);
+        }
+    }
+
+    private static Closeable leakConnections(ServerProcess victim) throws IOException {
+        int port = victim.isStore() ? victim.etcdPort() : victim.ports().http();
+        byte[] request = "GET /version HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+        List<Socket> leaked = new ArrayList<>();
+        for (int i = 0; i < FaultyCluster.DESCRIPTORS + 50; i++) {
+            leaked.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            try {
+                leaked.getLast().getOutputStream().write(request);
+            } catch (IOException reset) {
+                // The process defends its descriptors.
+            }
+        }
+        return () -> {
+            for (Socket socket : leaked) {
+                socket.close();
+            }
+        };
+    }
+
+    /** Damages a table file, and makes the process read it: a store in a compaction, a coordinator at its start. */
+    private static void damage(ServerProcess victim) throws IOException {
+        if (victim.isStore()) {
+            write(victim, "/v1", 5 * VALUE_BYTES);
+            FaultyCluster.etcd(victim).post("/maintenance/defragment", "{}");
+            TableFiles.flipByte(victim.dataDir());
+            write(victim, "/v1", VALUE_BYTES);
+            FaultyCluster.etcd(victim).send("POST", "/maintenance/defragment", "{}");
+        } else {
+            victim.terminateNow();
+            TableFiles.flipByte(victim.dataDir());
+            victim.start();
+        }
+    }
+}
