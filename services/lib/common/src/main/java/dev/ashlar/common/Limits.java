@@ -70,6 +70,9 @@ public final class Limits {
     /** How long a request waits for admission on etcd's port, whose clients do not retry, in milliseconds. */
     public static final long ADMISSION_WAIT_MS = 30_000;
 
+    /** The same for a body whose connection keeps delivering earlier bodies. */
+    public static final long UPLOAD_WAIT_MS = 300_000;
+
     /** Compares of one transaction, and steps of each of its branches. More: {@code invalid_argument}. */
     public static final int TXN_OPS_MAX = 128;
 

@@ -129,10 +129,12 @@ final class BodyMemory {
         take().close();
         advanceBytes = 0;
         waitingBytes = Budget.QUEUED_REQUEST_BYTES + Math.min(expected, source.pause());
-        CompletableFuture<Reservation> room = account.reserve(Resource.REQUEST_BYTES, amount, Limits.ADMISSION_WAIT_MS);
+        CompletableFuture<Reservation> room = account.reserve(Resource.REQUEST_BYTES, amount, Limits.UPLOAD_WAIT_MS);
         awaited = room;
+        watchQueue();
         var unused = room.whenComplete((granted, late) -> source.later(() -> {
             if (awaited == room && late == null) {
+                stopPaceTimer();
                 held.absorb(granted);
                 admit(amount);
                 stopWaiting();
@@ -142,6 +144,19 @@ final class BodyMemory {
                 granted.close();
             }
         }));
+    }
+
+    /** Ends the wait, unless the connection is busy with earlier messages: then its link is the bottleneck. */
+    private void watchQueue() {
+        long dueBytes = source.receivedBytes() + PACE_BYTES * Limits.ADMISSION_WAIT_MS / PACE_MS;
+        Runnable check = () -> {
+            if (source.receivedBytes() >= dueBytes) {
+                watchQueue();
+            } else {
+                awaited.cancel(false);
+            }
+        };
+        paceTimer = source.timers().schedule(check, Limits.ADMISSION_WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
     private void stopWaiting() {

@@ -148,9 +148,19 @@ final class GrpcCodec implements Codec {
 
     /** The most that the body of a unary call may come to, as far as its start tells. */
     private static int bytesMax(Inbox body) {
-        long inflated = (long) length(body) * (body.number(0, 1) == 0 ? 1 : GZIP_RATIO_MAX);
+        long inflated = body.number(0, 1) == 0 ? length(body) : inflatedBytes(body);
         boolean hasMore = body.size() > PREFIX_BYTES + length(body);
         return PREFIX_BYTES + (hasMore ? MESSAGE_BYTES_MAX : (int) Math.min(inflated, MESSAGE_BYTES_MAX));
+    }
+
+    /** A whole gzip message ends with its inflated size. Admission corrects the reservation if that size is wrong. */
+    private static long inflatedBytes(Inbox body) {
+        int length = length(body);
+        if (!hasMessage(body) || length < Integer.BYTES) {
+            return (long) length * GZIP_RATIO_MAX;
+        }
+        int trailer = (int) body.number(PREFIX_BYTES + length - Integer.BYTES, Integer.BYTES);
+        return Math.max(length, Integer.toUnsignedLong(Integer.reverseBytes(trailer)));
     }
 
     private void checkEnd(Inbox body) {

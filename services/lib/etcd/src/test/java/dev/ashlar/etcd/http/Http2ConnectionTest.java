@@ -1,5 +1,14 @@
 package dev.ashlar.etcd.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.vertx.core.net.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,17 +16,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.vertx.core.net.HostAndPort;
 import org.junit.jupiter.api.Test;
-
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-
-import static org.assertj.core.api.Assertions.assertThat;
 
 class Http2ConnectionTest {
     private static final int POOL_BYTES = 8 << 20;
@@ -311,6 +310,24 @@ class Http2ConnectionTest {
 
         assertThat(client.cancel(1).send().received()).containsExactly("7 window 1048576");
         assertThat(budget.reserved(Resource.SESSION_BYTES)).isZero();
+    }
+
+    @Test
+    void aBodyWaitsLongerOnlyWhileItsConnectionDeliversOthers() {
+        client.server.freezeTime();
+        budget.anonymous().empty(Resource.REQUEST_BYTES).resize(POOL_BYTES);
+        beginLargeBody(1);
+        client.headers(3, FrameClient.request(), false).send();
+        client.streams.getLast().read(body -> body.take(body.size(), 0));
+        client.data(3, new byte[4 << 20], 0, false).send().received();
+
+        client.server.advanceTimeBy(Limits.ADMISSION_WAIT_MS, TimeUnit.MILLISECONDS);
+        client.server.runPendingTasks();
+        assertThat(client.received()).isEmpty();
+
+        client.server.advanceTimeBy(Limits.ADMISSION_WAIT_MS, TimeUnit.MILLISECONDS);
+        client.server.runPendingTasks();
+        assertThat(client.received()).containsExactly("1 reset ENHANCE_YOUR_CALM");
     }
 
     @Test

@@ -113,6 +113,15 @@ class BurstsTest {
         held.forEach(Reservation::close);
     }
 
+    @Test
+    void aSmallCompressedRequestDoesNotWaitLikeALargeOne() throws IOException {
+        try (Reservation large = fill(Resource.REQUEST_BYTES)) {
+            large.resize(POOL_BYTES * 3 / 4);
+
+            assertThat(put("gzip", 10_000).awaitEnd().status()).isEqualTo("0");
+        }
+    }
+
     private Reservation fill(Resource resource) {
         Reservation all = budget.defaultAccount().empty(resource);
         all.resize(budget.capacity(resource));
