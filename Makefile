@@ -40,7 +40,7 @@ rollback: ## Return all pods to the previous version
 	@bin/rollout rollback
 scale: ## REPLICAS=5: change the number of stores
 	@bin/rollout scale "$(REPLICAS)"
-switch: ## TO=stopped: change the environment (rolling, partitioned, stopped, recovery)
+switch: ## TO=stopped: change the environment (automatic, rolling, partitioned, stopped, recovery)
 	@bin/rollout switch "$(TO)"
 recover: ## AT=2027-01-31T14:05:09Z or AT=latest: make a backup of that time from the archive (TIMELINE, EXCLUDE, DISK)
 	@bin/rollout recover "$(AT)" "$(TIMELINE)" "$(EXCLUDE)" "$(DISK)"

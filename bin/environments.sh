@@ -36,7 +36,9 @@ last_started_folder() {
 folder_of() { # ENVIRONMENT
   local from
   from=$(last_started_folder)
-  if [ -d "$tree/environments/$1" ] && [ "$(parameter environment)" = current ] &&
+  if [ "$1" = automatic ]; then # it has no folder of release 0.1.0
+    echo "$tree/environments/$1"
+  elif [ -d "$tree/environments/$1" ] && [ "$(parameter environment)" = current ] &&
     [ "$(stated_in "$from/$service" version.yaml)" = "$tree/overlays/rolling/$service/version.yaml" ]; then
     echo "$tree/environments/$1"
   else
@@ -51,12 +53,15 @@ follow() { # FOLDER: edits overlays/current
   done
 }
 
-# What an overlay renders, without what an environment may change: partition, spread over zones, backup and restore.
+# What an overlay renders, without what an environment may change: partition, spread over zones, backup and restore, and
+# the settings and rights of the automatic rollout.
 installation() { # OVERLAY
   kubectl kustomize "$1" | awk '
     function flush() { if (!strategy) printf "%s---\n", object; object = ""; strategy = 0 }
     /^---$/ { flush(); next }
-    /^  name: (backup|store-backup|restore)$/ { strategy = 1 }
+    /^  name: (backup|store-backup|restore|rollout|rollout-metrics)$/ { strategy = 1 }
+    /^  annotations:$|^    ashlar.dev.rollout[-a-z]*:|^      automountServiceAccountToken:/ { next }
+    /- name: ASHLAR_AUTOMATIC_ROLLOUT$/ { getline; next }
     { match($0, /^ *(- )?/) }
     skipped && RLENGTH > skipped { next }
     { skipped = 0 }
@@ -83,7 +88,7 @@ refuse_differences() { # FROM TO: folders
     [ "$partition" = 0 ] ||
       die "a release is in progress: $each is at partition $partition. $make promote SERVICE=$each or $make rollback SERVICE=$each comes first"
   done
-  [[ $2 != "$tree"/environments/* ]] || refuse_misplaced_components "$2"
+  [[ $2 != "$tree"/environments/* || $2 == */automatic ]] || refuse_misplaced_components "$2"
   refuse_other_installation "$1" "$2"
 }
 

@@ -59,6 +59,21 @@ coordinator:
     type: ClusterIP
     annotations: {}
 
+rollout:
+  # The leading coordinator judges each change of the stores on a canary, and takes a bad one back
+  # (docs/operations/automatic.md). `helm --wait` returns before the verdict.
+  automatic: false
+  # How long the updated pods are judged before each further pod.
+  soak: 60s
+  # How long a step may wait for a pod or for evidence.
+  timeout: 10m
+  # Such as 'LATENCY_FACTOR=5 LAG_MAX=30'.
+  thresholds: ''
+  # Raise this number to judge a rejected revision again.
+  retry: 0
+  # Raise this number to roll out the revision of that upgrade without judgement.
+  skip: 0
+
 etcd:
   # etcd's API on port 2379 of the stores.
   enabled: false

@@ -12,6 +12,13 @@ spec:
   destination:
     server: https://kubernetes.default.svc
     namespace: ashlar
+  # In the environment `automatic`, the coordinator lowers the partition. Do not add RespectIgnoreDifferences: a sync
+  # must raise the partition together with a new pod template.
+  ignoreDifferences:
+    - group: apps
+      kind: StatefulSet
+      jqPathExpressions:
+        - select(.metadata.annotations["ashlar.dev/rollout"] == "automatic") | .spec.updateStrategy.rollingUpdate.partition
   syncPolicy:
     automated: {prune: true, selfHeal: true}
     # Without managedNamespaceMetadata: labels for the namespace would be a step of each sync. A sync with steps waits for all objects

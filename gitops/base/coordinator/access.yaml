@@ -1,4 +1,4 @@
-# Coordinators never ask the API server: no role, and no token in the pods.
+# Only environments/automatic gives the coordinators a role and a token.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,5 @@
-# For an API server that listens on another port than 443, 6443, 8443 and 16443: the parameter `apiServerPort`. In the store's overlay alone.
+# For an API server that listens on another port than 443, 6443, 8443 and 16443: the parameter `apiServerPort`.
+# In the store's overlay, and with the environment `automatic` in the coordinator's too.
 # A store that cannot ask the API server keeps its replicas when the set gets smaller.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -7,3 +8,5 @@ replacements:
     targets:
       - select: {kind: NetworkPolicy, name: store}
         fieldPaths: [spec.egress.2.ports.1.port]
+      - select: {kind: NetworkPolicy, name: rollout}
+        fieldPaths: [spec.egress.0.ports.1.port]

@@ -125,6 +125,19 @@ spec:
           annotations:
             summary: 'Shard {{ $labels.shard }} has had more than ten leaders in 15 minutes'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarRolloutHeld
+          expr: 'max by (namespace) (ashlar_rollout_held) == 1'
+          for: 2m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The automatic rollout of the stores cannot continue'
+            runbook: docs/operations/automatic.md#when-a-rollout-is-held
+        - alert: AshlarRolloutRejected
+          expr: 'max by (namespace) (ashlar_rollout_rejected) == 1'
+          labels: {severity: warning}
+          annotations:
+            summary: 'Git has a revision of the stores that the automatic rollout has rejected'
+            runbook: docs/operations/automatic.md#when-a-revision-is-rejected
         - alert: AshlarStopHeld
           expr: 'max by (namespace) (ashlar_stops_held) > 0'
           for: 5m

@@ -4,7 +4,7 @@
   "priorityClassName" "podAnnotations" "podLabels" "service" }}
 {{- $known := dict "store." $service "coordinator." $service "image." (list "registry" "prefix" "tag" "pullSecret")
   "" (list "global" "enabled" "image" "auth" "makeTokens" "store" "coordinator" "etcd" "tls" "backup" "restore"
-    "monitoring" "stopped" "zoneSpread" "storageClass" "clusterDomain" "apiServerPort" "openshift") }}
+    "rollout" "monitoring" "stopped" "zoneSpread" "storageClass" "clusterDomain" "apiServerPort" "openshift") }}
 {{- range $path, $names := $known }}
 {{- range $name, $_ := ternary $.Values (get $.Values (trimSuffix "." $path)) (empty $path) }}
 {{- if not (has $name $names) }}

@@ -18,3 +18,6 @@
 {{- fail (printf "store.env.%s would lack its port or volume: set %s=true instead" $variable $value) }}
 {{- end }}
 {{- end }}
+{{- if and (.Values.rollout).automatic (int .Values.store.partition) }}
+{{- fail "with rollout.automatic=true the coordinator sets the partition: set store.partition=0" }}
+{{- end }}

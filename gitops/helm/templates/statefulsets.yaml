@@ -3,6 +3,7 @@
 {{- $values := get $.Values $name }}
 {{- $store := eq $name "store" }}
 {{- $etcd := and $store ($.Values.etcd).enabled }}
+{{- $automatic := ($.Values.rollout).automatic | default false }}
 {{- $labels := dict "app.kubernetes.io/managed-by" "quarkus" "app.kubernetes.io/name" $name "app.kubernetes.io/part-of" "ashlar" }}
 {{- $domain := printf "$(ASHLAR_NAMESPACE).svc.%s" ($.Values.clusterDomain | default "cluster.local") }}
 
@@ -19,6 +20,7 @@
 {{- $_ := set $env "ASHLAR_EXPECT" ($values.replicas | default 3) }}
 {{- $_ := set $env "ASHLAR_EXPECT_STORES" (min 3 ($.Values.store.replicas | default 3)) }}
 {{- $_ := set $env "ASHLAR_STOP_TIMEOUT_MS" "540000" }}
+{{- if $automatic }}{{ $_ := set $env "ASHLAR_AUTOMATIC_ROLLOUT" "true" }}{{ end }}
 {{- end }}
 
 {{- /* Volumes by name; each is mounted at /etc/ashlar/NAME. */}}
@@ -60,6 +62,13 @@ metadata:
   name: {{ $name }}
   namespace: {{ quote $.Release.Namespace }}
   labels: {{ toJson $labels }}
+  {{- if and $store $automatic }}
+  annotations:
+    ashlar.dev/rollout: automatic
+    {{- range $setting, $default := dict "soak" "60s" "timeout" "10m" "thresholds" "" "retry" 0 "skip" 0 }}
+    ashlar.dev/rollout-{{ $setting }}: {{ include "ashlar.text" (get $.Values.rollout $setting | default $default) | quote }}
+    {{- end }}
+  {{- end }}
 spec:
   replicas: {{ if $.Values.stopped }}0{{ else }}{{ $values.replicas | default 3 | int }}{{ end }}
   selector:
@@ -69,14 +78,17 @@ spec:
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
-      partition: {{ $values.partition | int }}
+      partition: {{ if and $store $automatic }}1000000{{ else }}{{ $values.partition | int }}{{ end }}
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   template:
     metadata:
       {{- include "ashlar.podMetadata" (list $values $labels) | nindent 6 }}
     spec:
       serviceAccountName: {{ $name }}
-      automountServiceAccountToken: {{ $store }}
+      automountServiceAccountToken: {{ or $store $automatic }}
+      {{- if and $store $automatic $.Values.stopped }}
+      schedulingGates: [{name: ashlar.dev/stopped}]
+      {{- end }}
       terminationGracePeriodSeconds: 600
       {{- include "ashlar.pod" (list $ $values) | nindent 6 }}
         fsGroupChangePolicy: OnRootMismatch

@@ -36,7 +36,7 @@ deploy_up() {
   set_version store "$built_version"
   set_version coordinator "$built_version"
   follow "$ENVIRONMENT"
-  without_tokens
+  if [ "$ENVIRONMENT" = automatic ]; then install_automatic; else without_tokens; fi
   [ -z "${on_kind:-}" ] || without_policies
   push "Deploy $(git rev-parse --short HEAD)" || die "nothing to push to $GIT_PUSH_URL"
   deploy_began=$(now_ms)
@@ -82,6 +82,7 @@ uninstall() {
 }
 
 reinstall() {
+  [ -z "$admin_token" ] || install_tokens
   k apply --server-side -k "$(deployed)/gitops/bootstrap" > /dev/null
   eventually 300 "the application store is there" ka get applications.argoproj.io store -o name
   wait_services

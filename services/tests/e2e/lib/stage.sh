@@ -32,8 +32,8 @@ kind_up() {
 
 # kind checks each new connection of a pod with a NetworkPolicy in user space, which can stall for a minute (kind#4222).
 without_policies() {
-  local service
-  for service in coordinator store; do echo '# No NetworkPolicy on kind.' > "$(deployed)/gitops/base/$service/network.yaml"; done
+  local file
+  for file in "$(deployed)"/gitops/{base,environments/automatic}/*/network.yaml; do echo '# No NetworkPolicy on kind.' > "$file"; done
 }
 
 kind_retag() { # IMAGE FROM TO [VARIABLE=VALUE]

@@ -63,10 +63,19 @@ pods_and_restarts() {
   kn get pods -l app.kubernetes.io/part-of=ashlar -o 'jsonpath={range .items[*]}{.metadata.uid} {.status.containerStatuses[*].restartCount}{"\n"}{end}' | sort
 }
 
+# The API server's proxy passes no token on.
+cluster_view() {
+  if [ -n "${admin_token:-}" ]; then
+    http GET "http://coordinator.$namespace.svc.cluster.local:8080/v1/cluster"
+  else
+    k get --raw "/api/v1/namespaces/$namespace/services/coordinator:http/proxy/v1/cluster"
+  fi
+}
+
 # Every shard is at full strength.
 strong() {
   local answer
-  answer=$(k get --raw "/api/v1/namespaces/$namespace/services/coordinator:http/proxy/v1/cluster")
+  answer=$(cluster_view)
   [[ $answer == *'"health":"ok"'* ]] || { echo "${answer##*\"health\"}"; return 1; }
 }
 

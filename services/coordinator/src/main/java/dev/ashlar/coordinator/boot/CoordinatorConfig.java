@@ -87,6 +87,10 @@ public interface CoordinatorConfig {
     @WithDefault("40000")
     long stopTimeoutMs();
 
+    /** Whether the leading coordinator rolls out the stores. The environment {@code automatic} sets it. */
+    @WithDefault("false")
+    boolean automaticRollout();
+
     /** Free disk space below which the coordinator stops writing, in bytes. */
     @WithDefault("33554432")
     long minFreeBytes();

@@ -39,6 +39,7 @@ import dev.ashlar.coordinator.bootstrap.Peers;
 import dev.ashlar.coordinator.bootstrap.Rejoin;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
@@ -90,6 +91,7 @@ public class CoordinatorNode {
     private volatile DataDirectory directory;
     private volatile Peers peers;
     private volatile Running running;
+    private volatile Optional<RolloutLoop> rollouts = Optional.empty();
     private volatile int exitCode;
     private volatile String waitingFor = "starting";
     private volatile RunMarker marker;
@@ -146,6 +148,7 @@ public class CoordinatorNode {
     /** Stops the node cleanly, within a few seconds. */
     public void stop() {
         stopAnswer = GateAnswer.of(List.of());
+        rollouts.ifPresent(RolloutLoop::stop);
         loop.shutdown();
         try {
             if (!loop.awaitTermination(STOP_WAIT_MS, TimeUnit.MILLISECONDS)) {
@@ -181,6 +184,11 @@ public class CoordinatorNode {
     /** Why the group is not formed yet, as text for people; empty once it runs. */
     public String waitingFor() {
         return waitingFor;
+    }
+
+    /** The automatic rollout; empty unless this coordinator runs it. */
+    public Optional<RolloutLoop.Report> rollout() {
+        return rollouts.flatMap(RolloutLoop::report);
     }
 
     public String name() {
@@ -333,6 +341,10 @@ public class CoordinatorNode {
             try {
                 running = GroupStart.start(vertx, config, directory, file, content, peers, access);
                 waitingFor = "";
+                if (config.automaticRollout()) {
+                    rollouts = Optional.of(RolloutLoop.start(
+                            vertx, access, json, running.control(), running.formation().clusterId()));
+                }
             } catch (StateDamagedException damaged) {
                 exitToRejoin(damaged.getMessage());
             }

@@ -69,6 +69,11 @@ public final class AdminCommands {
 
     /** Moves the leadership of a shard to a store. */
     public CompletableFuture<AdminAnswer> transfer(int number, String to, Actor actor) {
+        return transfer(number, to, orderedBy(actor));
+    }
+
+    /** Likewise, with the reason for the journal. */
+    public CompletableFuture<AdminAnswer> transfer(int number, String to, String reason) {
         Control.Seen seen = control.seen();
         ShardRecord shard = seen.state().shards().get(number);
         if (shard == null) {
@@ -87,7 +92,7 @@ public final class AdminCommands {
                 .isPresent();
         String subject = "shard " + number;
         List<ClusterCommand> commands =
-                ManualTransfer.decide(seen.state(), shard, voter, orderedBy(actor), wallMs.getAsLong());
+                ManualTransfer.decide(seen.state(), shard, voter, reason, wallMs.getAsLong());
         if (commands.isEmpty()) {
             String state = leads ? to + " leads" : "moving to " + to;
             return CompletableFuture.completedFuture(new AdminAnswer(subject, state, false));

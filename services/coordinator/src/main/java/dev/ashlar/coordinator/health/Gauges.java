@@ -17,6 +17,7 @@ import dev.ashlar.common.memory.ResidentMemory;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.boot.GroupHealth;
 import dev.ashlar.coordinator.membership.ShardHealth;
+import dev.ashlar.coordinator.rollout.RolloutStatus;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.view.StorePhases;
@@ -107,6 +108,18 @@ public class Gauges {
                                 .mapToInt(Map::size)
                                 .sum())
                         .orElse(0));
+        gauge(
+                "ashlar_cluster_data_format",
+                "Data format at which the cluster is finalized",
+                r -> r.group().state().meta().formatVersion());
+        gauge(
+                "ashlar_rollout_held",
+                "1 on the leading coordinator while an automatic rollout is held",
+                r -> rolloutIs(RolloutStatus.Phase.HELD));
+        gauge(
+                "ashlar_rollout_rejected",
+                "1 on the leading coordinator while git has a rejected revision",
+                r -> rolloutIs(RolloutStatus.Phase.REJECTED));
         for (Presence presence : Presence.values()) {
             Gauge.builder(
                             "ashlar_stores",
@@ -128,6 +141,10 @@ public class Gauges {
                 .filter(health -> !health.isHealthy())
                 .count();
         return ofShards + GroupHealth.of(node, running.group()).unhealthy().size();
+    }
+
+    private int rolloutIs(RolloutStatus.Phase phase) {
+        return node.rollout().filter(report -> report.phase() == phase).isPresent() ? 1 : 0;
     }
 
     private void gauge(String name, String description, ToDoubleFunction<CoordinatorNode.Running> value) {

@@ -20,6 +20,7 @@ import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
+import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.view.ClusterViews;
 import dev.ashlar.coordinator.view.CoordinatorPhases;
@@ -59,6 +60,7 @@ public class ClusterAnswer {
                         .with(stores, coordinators)
                         .withVoters(coordinators, group.unhealthy(), group.alarms())
                 : follower(running);
+        Optional<String> rollout = node.rollout().map(RolloutLoop.Report::text);
         return new ClusterView(
                 state.meta().clusterId(),
                 node.name(),
@@ -71,7 +73,7 @@ public class ClusterAnswer {
                 health.problems(),
                 access.isOn(),
                 Timeline.NONE,
-                leading.isPresent() ? Summaries.of(state, stores, coordinators, health, phases) : ClusterSummary.NONE,
+                leading.isPresent() ? Summaries.of(state, stores, coordinators, health, phases, rollout) : ClusterSummary.NONE,
                 ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE));
     }
 

@@ -32,6 +32,17 @@ public final class Summaries {
             List<CoordinatorInfo> coordinators,
             Health health,
             StorePhases phases) {
+        return of(state, stores, coordinators, health, phases, Optional.empty());
+    }
+
+    /** @param automaticRollout replaces the sentence about the partition */
+    public static ClusterSummary of(
+            ClusterState state,
+            List<StoreInfo> stores,
+            List<CoordinatorInfo> coordinators,
+            Health health,
+            StorePhases phases,
+            Optional<String> automaticRollout) {
         if (state.shards().isEmpty()) {
             return ClusterSummary.NONE;
         }
@@ -41,7 +52,7 @@ public final class Summaries {
                 .collect(Collectors.partitioningBy(name -> stores.stream()
                         .anyMatch(store -> store.name().equals(name) && isLeaving(store, phases.rollout()))));
         String text = Stream.of(
-                        rollout(stores, phases.rollout()),
+                        automaticRollout.orElseGet(() -> rollout(stores, phases.rollout())),
                         sentence(leaving.get(false), "restarting"),
                         sentence(leaving.get(true), "leaving"),
                         sentence(restarts.overdue(), "overdue after a planned stop"),

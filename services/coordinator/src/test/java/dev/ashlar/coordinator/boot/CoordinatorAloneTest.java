@@ -440,6 +440,11 @@ class CoordinatorAloneTest {
             long minFreeBytes)
             implements CoordinatorConfig {
         @Override
+        public boolean automaticRollout() {
+            return false;
+        }
+
+        @Override
         public Optional<String> version() {
             return Optional.of("1.2.3");
         }

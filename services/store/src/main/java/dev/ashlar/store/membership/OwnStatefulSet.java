@@ -1,46 +1,29 @@
 package dev.ashlar.store.membership;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.PemTrustOptions;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.HttpAnswer;
 import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.node.config.ReportedVersion;
+import dev.ashlar.node.kubernetes.KubernetesApi;
 
 /**
  * Client that reads the StatefulSet of this pod from the API server of Kubernetes.
- *
- * <ol>
- *   <li>The pod's name is the set's name and an ordinal. Kubernetes mounts the namespace, the token and the certificate
- *       of the API server into the pod. Without them this process does not run in a pod, and nothing is known.
- *   <li>The token is read for each request, since Kubernetes renews it while the pod lives.
- * </ol>
  *
  * <p>Blocks: never call it on an event loop.
  */
 final class OwnStatefulSet {
     private static final Logger LOG = Logger.getLogger(OwnStatefulSet.class);
-    private static final int TIMEOUT_MS = 5_000;
     private static final long POLL_MS = 10_000;
-    private static final int HTTPS = 443;
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final Set<Integer> NOT_ALLOWED = Set.of(401, 403);
@@ -78,13 +61,19 @@ final class OwnStatefulSet {
     }
 
     private Optional<Integer> replicas(String set, boolean readsNamespace) throws IOException, InterruptedException {
-        String host = environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
-        if (host.isEmpty() || !Files.isReadable(account.resolve("token"))) {
+        if (!KubernetesApi.isAvailable(environment, account)) {
             return Optional.empty();
         }
-        String namespace = Files.readString(account.resolve("namespace")).strip();
+        try (KubernetesApi api = new KubernetesApi(vertx, environment, account)) {
+            return replicas(api, set, readsNamespace);
+        }
+    }
+
+    private Optional<Integer> replicas(KubernetesApi api, String set, boolean readsNamespace)
+            throws IOException, InterruptedException {
+        String namespace = api.namespace();
         String path = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + set;
-        HttpAnswer answer = get(host, path);
+        HttpAnswer answer = api.get(path);
         if (answer.status() == NOT_FOUND || (readBefore && NOT_ALLOWED.contains(answer.status()))) {
             rollout = Optional.empty();
             return Optional.of(0);
@@ -95,7 +84,7 @@ final class OwnStatefulSet {
         readBefore = true;
         JsonNode body = json.readTree(answer.body().getBytes());
         rollout = Optional.of(rolloutOf(body));
-        if (isBeingDeleted(body) || (readsNamespace && isNamespaceBeingDeleted(host, namespace))) {
+        if (isBeingDeleted(body) || (readsNamespace && isNamespaceBeingDeleted(api, namespace))) {
             return Optional.of(0);
         }
         JsonNode replicas = body.path("spec").path("replicas");
@@ -127,8 +116,8 @@ final class OwnStatefulSet {
     }
 
     /** Roles of earlier manifests do not permit the question: the answer is no then. */
-    private boolean isNamespaceBeingDeleted(String host, String namespace) throws IOException, InterruptedException {
-        HttpAnswer answer = get(host, "/api/v1/namespaces/" + namespace);
+    private boolean isNamespaceBeingDeleted(KubernetesApi api, String namespace) throws IOException, InterruptedException {
+        HttpAnswer answer = api.get("/api/v1/namespaces/" + namespace);
         return answer.status() == OK
                 && isBeingDeleted(json.readTree(answer.body().getBytes()));
     }
@@ -163,49 +152,6 @@ final class OwnStatefulSet {
                             + " will take minutes. Allow its service account to get StatefulSets. %s",
                     notTold.getMessage());
             return true;
-        }
-    }
-
-    private HttpAnswer get(String host, String path) throws IOException, InterruptedException {
-        Path authority = account.resolve("ca.crt");
-        boolean tls = Files.isReadable(authority);
-        HttpClientOptions options = new HttpClientOptions().setConnectTimeout(TIMEOUT_MS);
-        if (tls) {
-            options.setSsl(true).setTrustOptions(new PemTrustOptions().addCertPath(authority.toString()));
-        }
-        HttpClient client = vertx.createHttpClient(options);
-        try {
-            RequestOptions request = new RequestOptions()
-                    .setMethod(HttpMethod.GET)
-                    .setHost(host)
-                    .setPort(port())
-                    .setURI(path)
-                    .setTimeout(TIMEOUT_MS)
-                    .putHeader("Accept", "application/json")
-                    .putHeader("Authorization", "Bearer " + token(tls));
-            return HttpAnswer.of(client.request(request), Buffer.buffer())
-                    .toCompletionStage()
-                    .toCompletableFuture()
-                    .get(2L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw new IOException("the request to the API server at " + host + " failed: " + cause.getMessage(), e);
-        } finally {
-            var unused = client.close();
-        }
-    }
-
-    /** Token of the service account; empty without TLS, over which alone the token may be sent. */
-    private String token(boolean tls) throws IOException {
-        return tls ? Files.readString(account.resolve("token")).strip() : "";
-    }
-
-    private int port() throws IOException {
-        String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", Integer.toString(HTTPS));
-        try {
-            return Integer.parseInt(port);
-        } catch (NumberFormatException e) {
-            throw new IOException("KUBERNETES_SERVICE_PORT is '" + port + "', which is not a number", e);
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.ashlar.store.membership;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -11,21 +10,20 @@ import io.vertx.core.Vertx;
 
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.RolloutTarget;
+import dev.ashlar.node.kubernetes.KubernetesApi;
 import dev.ashlar.node.stop.SafeStop;
 import dev.ashlar.store.replica.Replicas;
 
 /** Connection of {@link StopRule} to this process, its StatefulSet and the coordinators. */
 @Singleton
 public class OwnStop {
-    private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-
     private final OwnStatefulSet set;
     private final Membership membership;
     private final Replicas replicas;
 
     @Inject
     OwnStop(Vertx vertx, ObjectMapper json, Membership membership, Replicas replicas) {
-        this.set = new OwnStatefulSet(vertx, json, System.getenv(), ACCOUNT);
+        this.set = new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.ACCOUNT);
         this.membership = membership;
         this.replicas = replicas;
     }

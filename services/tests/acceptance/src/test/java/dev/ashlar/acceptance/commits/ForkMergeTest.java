@@ -169,13 +169,18 @@ class ForkMergeTest {
         assertThat(objects(folder)).isEqualTo(before);
     }
 
-    /** The objects of both services, without the field and the variable that this release adds to pods. */
+    /** The objects of both services, without the fields and the variable that later releases add to pods. */
     private List<JsonNode> objects(String folder) throws Exception {
         List<JsonNode> objects = new ArrayList<>(fork.render(folder + "/store").objects());
         objects.addAll(fork.render(folder + "/coordinator").objects());
         for (JsonNode object : objects) {
             object.findParents("enableServiceLinks").forEach(pod -> ((ObjectNode) pod).remove("enableServiceLinks"));
             if (object.path("kind").asText().equals("StatefulSet")) {
+                ObjectNode pod = object.withObject("/spec/template/spec");
+                if (object.at("/spec/replicas").asInt() == 0
+                        && pod.path("schedulingGates").toString().equals("[{\"name\":\"ashlar.dev/stopped\"}]")) {
+                    pod.remove("schedulingGates");
+                }
                 JsonNode container = object.at("/spec/template/spec/containers/0");
                 ((ArrayNode) container.path("env"))
                         .removeIf(variable -> variable.path("name").asText().equals("ASHLAR_VERSION")

@@ -51,6 +51,15 @@ class ChartTest {
     }
 
     @Test
+    void automaticRolloutEqualsItsEnvironment() throws Exception {
+        Files.writeString(directory.resolve("gitops/parameters/parameters.yaml"), "  apiServerPort: \"8444\"\n", APPEND);
+
+        assertSame(
+                helm("{rollout: {automatic: true}, apiServerPort: 8444}"),
+                overlays("environments/automatic", "api-server-port", "api-server-port"));
+    }
+
+    @Test
     void everyOptionEqualsItsComponent() throws Exception {
         ok(directory, "bin/keyspace", "team-a", "2GiB", "1000000", "1h");
         ok(directory, "bin/keyspace", "team-c", "", "", "0");

@@ -1,4 +1,4 @@
-package dev.ashlar.acceptance.commits;
+package dev.ashlar.coordinator.rollout.verdict;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static dev.ashlar.acceptance.commits.Programs.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The verdict of bin/canary.awk on the cases of services/tests/canary-verdicts.txt. */
@@ -31,14 +31,15 @@ class CanaryVerdictTest {
 
     @BeforeEach
     void installed() throws Exception {
-        Programs.require(awk);
+        if (new ProcessBuilder("sh", "-c", "command -v \"$0\"", awk).start().waitFor() != 0) {
+            System.err.println("SKIPPED: no " + awk + " on the PATH");
+            Assumptions.abort("no " + awk);
+        }
     }
 
     @TestFactory
     Stream<DynamicTest> table() throws IOException {
-        return Files.readAllLines(ROOT.resolve("services/tests/canary-verdicts.txt")).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> line.split(" *\\| *", -1))
+        return CanaryObservations.cases()
                 .map(row -> DynamicTest.dynamicTest(row[0], () -> {
                     String verdict = judge(Integer.parseInt(row[1]), row[2]).getFirst();
                     assertThat(verdict).as(row[0]).startsWith(row[3]);
@@ -77,7 +78,13 @@ class CanaryVerdictTest {
         Path file = Files.writeString(directory.resolve("observations"), observations.samples(until));
         List<String> command = new ArrayList<>(List.of("env", "LC_ALL=C"));
         observations.thresholds().forEach((name, value) -> command.add("CANARY_" + name + "=" + value));
-        command.addAll(List.of(awk, "-v", "soak=60", "-v", "limit=200", "-f", "bin/canary.awk", file.toString()));
-        return Programs.ok(ROOT, command.toArray(String[]::new)).lines().toList();
+        command.addAll(List.of(awk, "-v", "soak=60", "-v", "limit=200", "-f", "../../bin/canary.awk", file.toString()));
+        Path output = directory.resolve("output");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        assertThat(process.waitFor()).isZero();
+        return Files.readAllLines(output);
     }
 }

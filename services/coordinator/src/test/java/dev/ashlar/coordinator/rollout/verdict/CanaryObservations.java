@@ -1,5 +1,8 @@
-package dev.ashlar.acceptance.commits;
+package dev.ashlar.coordinator.rollout.verdict;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -7,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,6 +21,13 @@ record CanaryObservations(String clauses) {
     private static final List<String> ALARMS = List.of("disk_full", "disk_slow", "replica_damaged", "replica_unusable");
     private static final List<String> OUTCOMES =
             List.of("ok", "not_found", "refused", "unavailable", "unknown", "error", "canceled");
+
+    /** The rows of the table, split into their columns. */
+    static Stream<String[]> cases() throws IOException {
+        return Files.readAllLines(Path.of("../tests/canary-verdicts.txt")).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .map(line -> line.split(" *\\| *", -1));
+    }
 
     Map<String, String> thresholds() {
         return values(List.of("set"), 0);
@@ -49,7 +60,7 @@ record CanaryObservations(String clauses) {
     }
 
     /** Removes each value as it is used, so that a misspelled name is left over. */
-    private String pod(String name, boolean isCanary, int at) {
+    String pod(String name, boolean isCanary, int at) {
         Map<String, String> values = values(List.of("all", name, isCanary ? "canary" : "others"), at);
         String state = take(values, "state", "ready");
         int restarts = number(values.remove("restarts"), at / number(values.remove("restarts-every"), Integer.MAX_VALUE));

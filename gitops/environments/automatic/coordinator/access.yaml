@@ -1,0 +1,23 @@
+# docs/operations/security.md says what these rights permit.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rollout
+rules:
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [store], verbs: [get, patch]}
+  - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get]}
+  - {apiGroups: [''], resources: [events], verbs: [create]}
+  - apiGroups: ['']
+    resources: [pods]
+    verbs: [get, delete]
+    # A Role has no patterns. Add names for more than 16 stores.
+    resourceNames: [store-0, store-1, store-2, store-3, store-4, store-5, store-6, store-7,
+                    store-8, store-9, store-10, store-11, store-12, store-13, store-14, store-15]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rollout
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: rollout}
+subjects:
+  - {kind: ServiceAccount, name: coordinator}

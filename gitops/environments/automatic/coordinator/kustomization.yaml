@@ -1,0 +1,23 @@
+# The coordinators of overlays/rolling, with the rights to roll out the stores. They themselves roll as in `rolling`.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../../overlays/rolling/coordinator
+  - access.yaml
+  - network.yaml
+patches:
+  - patch: |
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: coordinator}
+      spec:
+        template:
+          spec:
+            automountServiceAccountToken: true
+            containers: [{name: coordinator, env: [{name: ASHLAR_AUTOMATIC_ROLLOUT, value: 'true'}]}]
+replacements:
+  - source: {kind: StatefulSet, name: coordinator, fieldPath: metadata.namespace}
+    targets: # "no namespace" is the first selector before kustomize 5.8, and the second from then on
+      - {select: {namespace: default}, fieldPaths: [metadata.namespace], options: {create: true}}
+      - {select: {namespace: '^$'}, fieldPaths: [metadata.namespace], options: {create: true}}
+      - {select: {kind: RoleBinding, name: rollout}, fieldPaths: [subjects.0.namespace], options: {create: true}}

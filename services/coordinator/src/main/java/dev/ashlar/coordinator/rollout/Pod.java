@@ -1,0 +1,50 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.util.Map;
+
+import dev.ashlar.coordinator.rollout.verdict.PodSample;
+
+/**
+ * A pod of the stores.
+ *
+ * @param uid empty if the pod is missing
+ * @param state as in {@code PodSample}, or {@link #STOPPED}
+ * @param ports the container's ports by name
+ */
+record Pod(
+        int ordinal,
+        String uid,
+        String revision,
+        String state,
+        int restarts,
+        String readySince,
+        String ip,
+        Map<String, Integer> ports) {
+
+    /** State of a pod from the template of a stopped cluster, whose scheduling gate keeps it from starting. */
+    static final String STOPPED = "SchedulingGated";
+
+    static Pod missing(int ordinal) {
+        return new Pod(ordinal, "", "", "missing", 0, "", "", Map.of());
+    }
+
+    String name() {
+        return "store-" + ordinal;
+    }
+
+    boolean exists() {
+        return !uid.isEmpty();
+    }
+
+    boolean isReady() {
+        return state.equals("ready");
+    }
+
+    boolean isStopping() {
+        return state.equals("stopping");
+    }
+
+    String describe() {
+        return PodSample.describe(name(), state);
+    }
+}

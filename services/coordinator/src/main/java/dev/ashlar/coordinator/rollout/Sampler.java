@@ -1,0 +1,121 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import org.jboss.logging.Logger;
+
+import dev.ashlar.coordinator.rollout.probe.ProbeTarget;
+import dev.ashlar.coordinator.rollout.probe.Probes;
+import dev.ashlar.coordinator.rollout.verdict.PodSample;
+import dev.ashlar.coordinator.rollout.verdict.ProbeResult;
+import dev.ashlar.coordinator.rollout.verdict.StoreMetrics;
+
+/** Scrapes and probes all ready stores in parallel, and keeps the probes' keyspace only while it is needed. */
+final class Sampler {
+    private static final Logger LOG = Logger.getLogger(Sampler.class);
+
+    private final Probes probes;
+    private boolean keyspaceCreated;
+    private boolean keyspaceDeleted;
+    private boolean keyspaceMissed;
+
+    Sampler(Probes probes) {
+        this.probes = probes;
+    }
+
+    /** Called while another coordinator leads, which may create or delete the keyspace. */
+    void forgetKeyspace() {
+        keyspaceCreated = false;
+        keyspaceDeleted = false;
+    }
+
+    List<PodSample> sample(StoreSet set, ClusterFacts cluster, Trial trial) throws InterruptedException {
+        Optional<String> unprepared = prepareKeyspace(set, cluster);
+        List<Callable<PodSample>> tasks = new ArrayList<>();
+        set.pods().forEach(pod -> tasks.add(() -> sample(pod, set.isUpdated(pod), cluster, trial, unprepared)));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<PodSample> samples =
+                    threads.invokeAll(tasks).stream().map(task -> task.resultNow()).toList();
+            keyspaceMissed = samples.stream().anyMatch(pod -> pod.probes().detail().contains(Probes.NO_KEYSPACE));
+            return samples;
+        }
+    }
+
+    private PodSample sample(Pod pod, boolean updated, ClusterFacts cluster, Trial trial, Optional<String> unprepared)
+            throws InterruptedException {
+        Optional<ProbeTarget> target = target(pod, cluster);
+        StoreMetrics metrics = target.isPresent() ? probes.metrics(target.get()) : StoreMetrics.UNREADABLE;
+        // A pod on a lost node stays ready for a while. Its silence is missing evidence, not a failed probe.
+        ProbeResult result = metrics.isReadable() && unprepared.isEmpty()
+                ? probes.run(target.orElseThrow())
+                : ProbeResult.notRun(unprepared.orElse("it does not respond"));
+        boolean shouldLead =
+                trial.leaders().indexOf(pod.name()) == 0 && !trial.leaders().contains(cluster.leader());
+        String obstacle =
+                cluster.unhealthy().getOrDefault(pod.name(), shouldLead ? pod.name() + " does not lead shard 0 yet" : "");
+        return new PodSample(
+                pod.name(), updated, pod.state(), pod.restarts(), pod.uid(), pod.readySince(), metrics, result, obstacle);
+    }
+
+    /** Returns why there is no keyspace. Once it exists, a failure here must not keep the probes from finding its cause. */
+    private Optional<String> prepareKeyspace(StoreSet set, ClusterFacts cluster) throws InterruptedException {
+        keyspaceDeleted = false;
+        try {
+            if (!keyspaceCreated || keyspaceMissed) {
+                probes.createKeyspace(anyStore(set, cluster));
+                keyspaceCreated = true;
+            }
+            probes.limitKeyspace(anyStore(set, cluster));
+            return Optional.empty();
+        } catch (IOException failed) {
+            return keyspaceCreated
+                    ? Optional.empty()
+                    : Optional.of("the probes' keyspace was not created: " + failed.getMessage());
+        }
+    }
+
+    /** Deletes the keyspace. The next call repeats a failed attempt. */
+    void cleanUp(ClusterFacts cluster) throws InterruptedException {
+        String address = cluster.addresses().get(cluster.leader());
+        if (keyspaceDeleted || address == null) {
+            return;
+        }
+        keyspaceCreated = false;
+        try {
+            probes.deleteKeyspace(target(address, Pod.missing(0)));
+            keyspaceDeleted = true;
+        } catch (IOException failed) {
+            LOG.debugf("the probes' keyspace was not deleted, will retry: %s", failed.getMessage());
+        }
+    }
+
+    /** The lowest ordinal is updated last. */
+    private static ProbeTarget anyStore(StoreSet set, ClusterFacts cluster) throws IOException {
+        return set.pods().stream()
+                .flatMap(pod -> target(pod, cluster).stream())
+                .findFirst()
+                .orElseThrow(() -> new IOException("no store is ready"));
+    }
+
+    private static Optional<ProbeTarget> target(Pod pod, ClusterFacts cluster) {
+        return Optional.ofNullable(cluster.addresses().get(pod.name()))
+                .filter(address -> pod.isReady() && pod.ports().containsKey("management"))
+                .map(address -> target(address, pod));
+    }
+
+    private static ProbeTarget target(String address, Pod pod) {
+        int colon = address.lastIndexOf(':');
+        return new ProbeTarget(
+                address.substring(0, colon),
+                Integer.parseInt(address.substring(colon + 1)),
+                pod.ports().getOrDefault("etcd", 0),
+                pod.ip(),
+                pod.ports().getOrDefault("management", 0));
+    }
+}

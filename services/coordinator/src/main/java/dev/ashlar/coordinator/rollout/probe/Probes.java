@@ -1,0 +1,78 @@
+package dev.ashlar.coordinator.rollout.probe;
+
+import java.io.IOException;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
+
+import dev.ashlar.access.Access;
+import dev.ashlar.coordinator.rollout.verdict.ProbeResult;
+import dev.ashlar.coordinator.rollout.verdict.StoreMetrics;
+
+/**
+ * The probes of one cluster, and their keyspace. Its name contains the random id of the cluster, so it is no user's, and
+ * a new leader finds it without any state. {@link #metrics} and {@link #run} are thread-safe.
+ */
+public final class Probes {
+    /** Part of a probe's failure after somebody has deleted the keyspace: the status of the first request. */
+    public static final String NO_KEYSPACE = "http watch: 409";
+
+    private static final long QUOTA_BYTES = 16 << 20;
+    private static final int CLEAR_EVERY_ROUNDS = 100;
+
+    private final StoreCalls calls;
+    private final ObjectMapper json;
+    private final String keyspace;
+    private int rounds;
+
+    public Probes(Vertx vertx, Access access, ObjectMapper json, String clusterId) {
+        this.calls = new StoreCalls(vertx, access);
+        this.json = json;
+        this.keyspace = "rollout-probe-" + clusterId;
+    }
+
+    public StoreMetrics metrics(ProbeTarget store) throws InterruptedException {
+        try {
+            return StoreMetrics.parse(calls.metrics(store));
+        } catch (IOException unreadable) {
+            return StoreMetrics.UNREADABLE;
+        }
+    }
+
+    public ProbeResult run(ProbeTarget store) throws InterruptedException {
+        return new ProbeRound(calls, json, store, keyspace).run();
+    }
+
+    /** Creates the keyspace unless it exists. */
+    public void createKeyspace(ProbeTarget store) throws IOException, InterruptedException {
+        if (!keyspaceExists(store)) {
+            send(store, HttpMethod.PUT, "/" + keyspace + "?quota_bytes=" + QUOTA_BYTES);
+        }
+    }
+
+    /** Called between rounds. Empties the keyspace now and then, so that a held rollout never fills it. */
+    public void limitKeyspace(ProbeTarget store) throws IOException, InterruptedException {
+        if (++rounds % CLEAR_EVERY_ROUNDS == 0) {
+            send(store, HttpMethod.DELETE, "/" + keyspace + "/kv?all=true");
+            send(store, HttpMethod.POST, "/" + keyspace + "/compact");
+        }
+    }
+
+    public void deleteKeyspace(ProbeTarget store) throws IOException, InterruptedException {
+        if (keyspaceExists(store)) {
+            send(store, HttpMethod.DELETE, "/" + keyspace);
+        }
+    }
+
+    /** Each creation and deletion is an event in the journal, even if it changes nothing. */
+    private boolean keyspaceExists(ProbeTarget store) throws IOException, InterruptedException {
+        return json.readTree(send(store, HttpMethod.GET, ""))
+                .findValuesAsText("name")
+                .contains(keyspace);
+    }
+
+    private String send(ProbeTarget store, HttpMethod method, String path) throws IOException, InterruptedException {
+        return calls.send(StoreCalls.request(method, store.host(), store.httpPort(), "/v1/keyspaces" + path), "");
+    }
+}

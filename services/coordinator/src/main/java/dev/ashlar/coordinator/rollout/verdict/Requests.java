@@ -1,0 +1,91 @@
+package dev.ashlar.coordinator.rollout.verdict;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Request counters and latency histograms by method, such as {@code etcd LeaseGrant}. */
+final class Requests {
+    /** In place of a method: all requests for keys together. */
+    static final String KEYS = "";
+
+    enum Count {
+        ALL,
+        FAILED,
+        REFUSED,
+        NOT_FOUND
+    }
+
+    private record Counter(String method, Count count) {}
+
+    private record Bucket(String method, double bound) {}
+
+    private final Map<Counter, Double> counters = new HashMap<>();
+    private final Map<Bucket, Double> buckets = new HashMap<>();
+
+    /** The increase on one side between two samples. */
+    static Requests between(List<PodSample> first, List<PodSample> last, boolean updated) {
+        Requests increase = new Requests();
+        last.stream().filter(pod -> pod.updated() == updated).forEach(pod -> increase.add(pod, 1));
+        first.stream().filter(pod -> pod.updated() == updated).forEach(pod -> increase.add(pod, -1));
+        return increase;
+    }
+
+    private void add(PodSample pod, int sign) {
+        Requests other = pod.metrics().requests();
+        other.counters.forEach((counter, value) -> counters.merge(counter, sign * value, Double::sum));
+        other.buckets.forEach((bucket, value) -> buckets.merge(bucket, sign * value, Double::sum));
+    }
+
+    void addOutcome(String method, String outcome, boolean mayRefuse, double value) {
+        Count count =
+                switch (outcome) {
+                    case "unavailable", "unknown", "error" -> Count.FAILED;
+                    case "refused", "throttled" -> mayRefuse ? Count.ALL : Count.REFUSED;
+                    case "not_found" -> mayRefuse ? Count.ALL : Count.NOT_FOUND;
+                    default -> Count.ALL;
+                };
+        Stream.of(Count.ALL, count)
+                .distinct()
+                .forEach(each -> counters.merge(new Counter(method, each), value, Double::sum));
+    }
+
+    void addBucket(String method, double bound, double value) {
+        buckets.merge(new Bucket(method, bound), value, Double::sum);
+    }
+
+    /** The methods, with {@link #KEYS} first. */
+    Stream<String> methods() {
+        return counters.keySet().stream().map(Counter::method).distinct().sorted();
+    }
+
+    long count(String method, Count count) {
+        return Math.round(counters.getOrDefault(new Counter(method, count), 0.0));
+    }
+
+    double share(String method, Count count) {
+        return (double) count(method, count) / Math.max(1, count(method, Count.ALL));
+    }
+
+    /** In seconds, interpolated within a bucket as by Prometheus. */
+    double p90(String method) {
+        double rank = 0.9 * buckets.getOrDefault(new Bucket(method, Double.POSITIVE_INFINITY), 0.0);
+        List<Bucket> ascending = buckets.keySet().stream()
+                .filter(bucket -> rank > 0 && bucket.method().equals(method) && Double.isFinite(bucket.bound()))
+                .sorted(Comparator.comparingDouble(Bucket::bound))
+                .toList();
+        double low = 0;
+        double below = 0;
+        for (Bucket bucket : ascending) {
+            double within = buckets.get(bucket);
+            if (within >= rank) {
+                return low + (bucket.bound() - low) * (rank - below) / (within - below);
+            }
+            low = bucket.bound();
+            below = within;
+        }
+        return low;
+    }
+}

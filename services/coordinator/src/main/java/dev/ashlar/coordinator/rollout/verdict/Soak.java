@@ -1,0 +1,161 @@
+package dev.ashlar.coordinator.rollout.verdict;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+import dev.ashlar.coordinator.rollout.verdict.ProbeResult.Outcome;
+import dev.ashlar.coordinator.rollout.verdict.Thresholds.Name;
+
+/**
+ * The observation of the updated pods during one step of a rollout.
+ *
+ * <p>A sample is complete when it has all evidence of every pod. The soak runs from one complete sample to a later one,
+ * and starts again when a pod is restarted, unready or unhealthy, or has an alarm. Not thread-safe.
+ */
+public final class Soak {
+    private record Sample(long atS, List<PodSample> pods) {
+        static final Sample NONE = new Sample(0, List.of());
+    }
+
+    private final long soakS;
+    private final long timeoutS;
+    private final Thresholds limits;
+    private final boolean canaryLeads;
+    private final Lag lag;
+    private final ProbeTally probes;
+    private final Map<String, PodSample> previous = new HashMap<>();
+    private Optional<Sample> firstComplete = Optional.empty();
+    private Sample lastComplete = Sample.NONE;
+    private Sample newest = Sample.NONE;
+    private Optional<String> fault = Optional.empty();
+
+    /** @param canaryLeads whether the same pods have passed a soak under an old leader, and an updated pod leads now */
+    public Soak(long soakS, long timeoutS, Thresholds limits, boolean canaryLeads) {
+        this.soakS = soakS;
+        this.timeoutS = timeoutS;
+        this.limits = limits;
+        this.canaryLeads = canaryLeads;
+        this.lag = new Lag(limits);
+        this.probes = new ProbeTally(canaryLeads);
+    }
+
+    /** @param atS seconds since the step began */
+    public void add(long atS, List<PodSample> pods) {
+        newest = new Sample(atS, pods);
+        for (PodSample pod : pods) {
+            PodSample before = previous.getOrDefault(pod.name(), pod);
+            previous.put(pod.name(), pod);
+            fault = fault.or(() -> podFault(before, pod));
+            if (interrupts(before, pod)) {
+                firstComplete = Optional.empty();
+                lag.restart();
+            }
+        }
+        probes.add(pods);
+        fault = fault.or(() -> lag.addEntries(atS, pods));
+        if (obstacles().isEmpty()) {
+            firstComplete = Optional.of(firstComplete.orElse(newest));
+            lastComplete = newest;
+            fault = fault.or(() -> lag.addRevisions(atS, pods));
+        }
+    }
+
+    public Verdict verdict() {
+        Traffic traffic = traffic();
+        return fault.map(Verdict::revert)
+                .or(probes::verdict)
+                .or(() -> traffic.earlyFault().map(Verdict::revert))
+                .orElseGet(() -> withoutFault(traffic));
+    }
+
+    /** One line for people; empty before the first complete sample. */
+    public String figures() {
+        return lastComplete.pods().isEmpty() ? "" : traffic().figures() + "; " + probes.figures();
+    }
+
+    private Verdict withoutFault(Traffic traffic) {
+        String obstacles = obstacles();
+        long soakedS = lastComplete.atS() - firstComplete.orElse(lastComplete).atS();
+        if (soakedS >= soakS && obstacles.isEmpty()) {
+            return traffic.verdict(soakedS, canaryLeads);
+        }
+        if (newest.atS() - lastComplete.atS() >= timeoutS) {
+            return newest.pods().stream()
+                    .filter(pod -> pod.updated() && pod.state().equals("unready"))
+                    .findFirst()
+                    .map(pod -> Verdict.revert(pod.name() + " is not ready after " + timeoutS + " s"))
+                    .orElse(Verdict.hold("after " + timeoutS + " s, " + obstacles));
+        }
+        if (newest.atS() >= 2 * (timeoutS + soakS)) {
+            return Verdict.hold("the soak was interrupted again and again");
+        }
+        return Verdict.waiting(obstacles.isEmpty() ? "soaking for " + soakS + " s" : obstacles);
+    }
+
+    private Traffic traffic() {
+        List<PodSample> first = firstComplete.orElse(lastComplete).pods();
+        return new Traffic(
+                Requests.between(first, lastComplete.pods(), true),
+                Requests.between(first, lastComplete.pods(), false),
+                newest.pods().stream().anyMatch(pod -> !pod.updated()),
+                limits);
+    }
+
+    private static boolean interrupts(PodSample before, PodSample pod) {
+        return !pod.isReady()
+                || !pod.uid().equals(before.uid())
+                || pod.restarts() != before.restarts()
+                || !pod.obstacle().isEmpty()
+                || alarm(pod, "").isPresent();
+    }
+
+    private static Optional<String> podFault(PodSample before, PodSample pod) {
+        if (!pod.runsNewRevision()) {
+            return Optional.empty();
+        }
+        boolean lostReadiness = before.isReady()
+                && before.uid().equals(pod.uid())
+                && (!pod.isReady() || !pod.readySince().equals(before.readySince()));
+        return alarm(pod, "replica_")
+                .or(() -> PodSample.crash(pod.name(), pod.state(), pod.restarts()))
+                .or(() -> lostReadiness ? Optional.of(pod.name() + " has lost its readiness") : Optional.empty());
+    }
+
+    private static Optional<String> alarm(PodSample pod, String prefix) {
+        return pod.metrics().alarm(prefix).map(name -> pod.name() + " has raised the alarm " + name);
+    }
+
+    /** Why the newest sample is not complete; empty if it is. */
+    private String obstacles() {
+        // A store without any series of a shard can only be a spare if the others report all replicas of every shard.
+        Map<String, Long> holders = newest.pods().stream()
+                .flatMap(pod -> pod.metrics().revisions().keySet().stream())
+                .collect(Collectors.groupingBy(shard -> shard, Collectors.counting()));
+        boolean mayBeSpare = !holders.isEmpty()
+                && holders.values().stream().allMatch(count -> count >= limits.of(Name.REPLICATION_FACTOR));
+        return newest.pods().stream()
+                .flatMap(pod -> obstacle(pod, mayBeSpare).stream())
+                .collect(Collectors.joining(", "));
+    }
+
+    private Optional<String> obstacle(PodSample pod, boolean mayBeSpare) {
+        if (!pod.isReady()) {
+            return Optional.of(PodSample.describe(pod.name(), pod.state()));
+        }
+        if (!pod.metrics().isReadable()) {
+            return Optional.of("the metrics of " + pod.name() + " cannot be read");
+        }
+        return alarm(pod, "")
+                .or(() -> lag.obstacle(pod))
+                .or(() -> pod.metrics()
+                        .missingSeries(pod.updated(), mayBeSpare)
+                        .map(series -> "the metrics of " + pod.name() + " lack " + series))
+                .or(() -> Optional.of(pod.obstacle()).filter(text -> !text.isEmpty()))
+                .or(() -> Optional.of(pod)
+                        .filter(probed -> probed.probes().outcome() != Outcome.PASSED)
+                        .map(ProbeTally::describe));
+    }
+}

@@ -1,0 +1,145 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+import dev.ashlar.coordinator.rollout.RolloutStatus.Stage;
+import dev.ashlar.coordinator.rollout.verdict.Verdict;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * A model of the stores' StatefulSet with its controller, kubelets and Argo CD, in virtual time. The name of a revision
+ * tells how it behaves: {@code crash…}, {@code wrong…} (fails each soak), {@code leader…} (fails as leader), or well.
+ */
+final class ModelSet {
+    final Map<String, String> annotations = new HashMap<>();
+    final NavigableMap<Integer, Pod> pods = new TreeMap<>();
+    /** Each creation of a pod, such as {@code store-2 good}, and each verdict, such as {@code LEADER}. */
+    final List<String> history = new ArrayList<>();
+
+    String current = "old";
+    String update = "old";
+    int replicas = 3;
+    int partition = Plan.RESTING_PARTITION;
+    String obstacle = "";
+    int dataFormat = 4;
+    Set<String> voters = Set.of("store-0", "store-1", "store-2");
+    Map<String, String> unhealthy = Map.of();
+    Map<Trial, Verdict> verdicts = Map.of();
+    boolean evidenceIsMissing;
+    long nowS;
+
+    ModelSet() {
+        run(5);
+        history.clear();
+    }
+
+    /** A sync sets the partition of git too. */
+    void push(String revision) {
+        update = revision;
+        partition = Plan.RESTING_PARTITION;
+    }
+
+    void set(String setting, String value) {
+        annotations.put(RolloutSettings.MODE + "-" + setting, value);
+    }
+
+    void run(int turns) {
+        for (int i = 0; i < turns; i++) {
+            controller();
+            coordinator();
+            List.copyOf(pods.keySet()).forEach(this::kubelet);
+        }
+    }
+
+    void runUntil(String step) {
+        for (int i = 0; i < 100 && !status().step().equals(step); i++) {
+            run(1);
+        }
+        assertThat(status().step()).isEqualTo(step);
+    }
+
+    void controller() {
+        for (int i = 0; i < replicas; i++) {
+            String revision = i >= partition ? update : current;
+            if (!pods.containsKey(i) && !revision.equals("forbidden")) {
+                history.add("store-" + i + " " + revision);
+                String state = revision.equals("stopped") ? Pod.STOPPED : "unready";
+                pods.put(i, new Pod(i, nowS + "/" + history.size(), revision, state, 0, "", "", Map.of()));
+            }
+        }
+        List.copyOf(pods.tailMap(replicas).keySet()).forEach(i -> state(i, "stopping"));
+        for (int i = replicas - 1; i >= partition && pods.containsKey(i); i--) {
+            if (!pods.get(i).revision().equals(update)) {
+                state(i, "stopping");
+            }
+            if (!pods.get(i).isReady()) {
+                break;
+            }
+        }
+        if (pods.size() == replicas
+                && pods.values().stream().allMatch(pod -> pod.isReady() && pod.revision().equals(update))) {
+            current = update;
+        }
+    }
+
+    void kubelet(int ordinal) {
+        Pod pod = pods.getOrDefault(ordinal, Pod.missing(ordinal));
+        if (pod.isStopping()) {
+            pods.remove(ordinal);
+        } else if (pod.state().equals("unready")) {
+            state(ordinal, pod.revision().startsWith("crash") ? "CrashLoopBackOff" : "ready");
+        }
+    }
+
+    void coordinator() {
+        List<Pod> wanted = IntStream.range(0, replicas)
+                .mapToObj(i -> pods.getOrDefault(i, Pod.missing(i)))
+                .toList();
+        StoreSet set = new StoreSet(current, update, update, partition, Map.copyOf(annotations), wanted, obstacle);
+        Plan plan = Rollout.decide(
+                set, new ClusterFacts(dataFormat, voters, "", "", unhealthy, Map.of()), verdicts, ++nowS);
+        boolean takesServingPod = plan.delete().filter(Pod::isReady).isPresent()
+                || (plan.partition() < partition && plan.status().stage() != Stage.UNJUDGED);
+        if (takesServingPod) {
+            assertThat(wanted).as("pods while another is taken down").allMatch(Pod::isReady);
+        }
+        annotations.putAll(plan.status().annotations());
+        partition = plan.partition();
+        plan.delete().ifPresent(pod -> state(pod.ordinal(), "stopping"));
+        verdicts = plan.trial()
+                .filter(trial -> wanted.stream().allMatch(Pod::isReady))
+                .map(trial -> Map.of(trial, verdict(trial, set)))
+                .orElse(Map.of());
+    }
+
+    private Verdict verdict(Trial trial, StoreSet set) {
+        if (evidenceIsMissing) {
+            return Verdict.hold("no metrics");
+        }
+        history.add(trial.stage().name());
+        boolean leads = set.updated().stream().anyMatch(pod -> trial.leaders().contains(pod.name()));
+        return update.startsWith("wrong") || (update.startsWith("leader") && leads)
+                ? Verdict.revert("a probe has failed")
+                : Verdict.promote("no regression");
+    }
+
+    void state(int ordinal, String state) {
+        pods.computeIfPresent(ordinal, (i, pod) -> new Pod(i, pod.uid(), pod.revision(), state, 0, "", "", Map.of()));
+    }
+
+    RolloutStatus status() {
+        return RolloutStatus.of(annotations);
+    }
+
+    List<String> revisions() {
+        return pods.values().stream().map(Pod::revision).toList();
+    }
+}

@@ -1,0 +1,210 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.coordinator.rollout.RolloutStatus.Phase;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RolloutTest {
+    private static final int PAST_TIMEOUT = 700;
+
+    private final ModelSet set = new ModelSet();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            good      | COMPLETE | store-2 good, FOLLOWER, LEADER, store-1 good, ANY_ROLE, store-0 good
+            crash     | REJECTED | store-2 crash, store-2 old
+            wrong     | REJECTED | store-2 wrong, FOLLOWER, store-2 old
+            leader    | REJECTED | store-2 leader, FOLLOWER, LEADER, store-2 old
+            forbidden | REJECTED | store-2 old
+            """)
+    void pushedRevision(String revision, Phase end, String history) {
+        release(revision);
+
+        assertThat(String.join(", ", set.history)).isEqualTo(history);
+        assertThat(set.status().phase()).isEqualTo(end);
+        assertThat(set.partition).isEqualTo(Plan.RESTING_PARTITION);
+    }
+
+    @Test
+    void firstUpdatedVoterLeadsIfTheCanaryHasNoReplica() {
+        set.voters = Set.of("store-0", "store-1");
+
+        release("leader");
+
+        assertThat(String.join(", ", set.history))
+                .isEqualTo("store-2 leader, ANY_ROLE, store-1 leader, FOLLOWER, LEADER, store-1 old, store-2 old");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"coordinators", "finalize", "voter", "rollout-soak", "LAG_MAX"})
+    void obstacleHoldsTheFirstPod(String cause) {
+        switch (cause) {
+            case "coordinators" -> set.obstacle = "the coordinators are rolling";
+            case "finalize" -> set.dataFormat = 3;
+            case "voter" -> set.unhealthy = Map.of("store-0", "the voter has a slow disk");
+            case "rollout-soak" -> set.set("soak", "soon");
+            default -> set.set("thresholds", "LAG_MAX=0");
+        }
+
+        release("good");
+
+        assertThat(set.history).isEmpty();
+        assertThat(set.status().sentence("good")).contains("is held", cause);
+    }
+
+    @Test
+    void missingEvidenceHoldsUntilItArrives() {
+        set.evidenceIsMissing = true;
+        release("good");
+        for (int i = 0; i < 5; i++) {
+            set.run(1);
+            assertThat(set.status().sentence("good")).contains("is held", "no metrics");
+        }
+        assertThat(set.history).containsExactly("store-2 good");
+
+        set.evidenceIsMissing = false;
+        set.run(50);
+
+        assertThat(set.current).isEqualTo("good");
+    }
+
+    @Test
+    void retryDuringTheTakeBackJudgesOneNewCanary() {
+        set.push("crash");
+        set.runUntil("taking back");
+
+        set.set("retry", "1");
+        set.run(PAST_TIMEOUT);
+
+        assertThat(set.history).containsExactly("store-2 crash", "store-2 old", "store-2 crash", "store-2 old");
+    }
+
+    @Test
+    void badSettingDoesNotLiftARejection() {
+        release("crash");
+
+        set.set("retry", "yes");
+        set.run(5);
+        set.set("retry", "0");
+        set.run(50);
+
+        assertThat(set.history).containsExactly("store-2 crash", "store-2 old");
+    }
+
+    @Test
+    void skipRepairsASickClusterAndAppliesToOneRevision() {
+        List.of(0, 1, 2).forEach(i -> set.state(i, "CrashLoopBackOff"));
+        set.set("skip", "2");
+        release("fix");
+        assertThat(set.revisions()).containsOnly("fix");
+
+        release("wrong");
+        set.set("skip", "1");
+        release("wrong again");
+
+        assertThat(set.revisions()).containsOnly("fix");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"good, good", "crash, stopped"})
+    void stoppedClusterStartsWhatGitSaysUnlessThatIsRejected(String revision, String runs) {
+        release(revision);
+
+        set.pods.clear();
+        set.current = "stopped";
+        set.run(50);
+
+        assertThat(set.revisions()).containsExactly(runs, runs, runs);
+    }
+
+    @Test
+    void revisionThatOnceWasSkippedIsJudgedAfterAnotherEnvironment() {
+        set.set("skip", "1");
+        release("wrong");
+        set.pods.clear();
+        set.current = "of another environment";
+
+        set.run(50);
+
+        assertThat(set.status().phase()).isEqualTo(Phase.REJECTED);
+    }
+
+    @Test
+    void canaryThatIsAlwaysEvictedIsRejected() {
+        set.push("good");
+
+        for (int i = 0; i < 8; i++) {
+            set.runUntil("judging 1 of 3 stores as follower");
+            set.pods.remove(2);
+            set.run(1);
+        }
+        set.run(50);
+
+        assertThat(set.status().sentence("good")).contains("is rejected", "evicted");
+    }
+
+    @Test
+    void seededHistoriesKeepBadRevisionsToOnePodAndEndAsGitSays() {
+        for (int seed = 0; seed < 300; seed++) {
+            ModelSet model = new ModelSet();
+            model.voters = Set.of("store-0", "store-1", "store-2", "store-3", "store-4");
+            Random random = new Random(seed);
+
+            for (int i = 0; i < 600; i++) {
+                act(model, random, i);
+                assertThat(model.revisions().stream().filter(RolloutTest::isBad))
+                        .as("seed %d: %s", seed, model.history)
+                        .doesNotHaveDuplicates();
+            }
+            model.obstacle = "";
+            model.set("retry", "1");
+            model.run(100);
+
+            boolean bad = isBad(model.update);
+            assertThat(model.revisions())
+                    .as("seed %d: %s", seed, model.history)
+                    .containsOnly(bad ? model.current : model.update)
+                    .noneMatch(RolloutTest::isBad);
+            assertThat(model.status().phase()).as("seed %d", seed).isEqualTo(bad ? Phase.REJECTED : Phase.COMPLETE);
+        }
+    }
+
+    private static void act(ModelSet model, Random random, int turn) {
+        switch (random.nextInt(200)) {
+            case 0, 1 -> model.push(List.of("good", "crash", "wrong", "leader").get(random.nextInt(4)) + turn);
+            case 2 -> model.push(model.current);
+            case 3 -> {
+                model.replicas = 3 + random.nextInt(3);
+                model.push(model.update);
+            }
+            case 4, 5 -> model.state(random.nextInt(5), "stopping");
+            case 6, 7, 8 -> model.verdicts = Map.of(); // another coordinator leads
+            default -> {
+                model.obstacle = model.pods.tailMap(model.replicas).isEmpty() ? "" : "scaling in";
+                switch (random.nextInt(4)) {
+                    case 0 -> model.controller();
+                    case 1 -> model.coordinator();
+                    default -> model.kubelet(random.nextInt(5));
+                }
+            }
+        }
+    }
+
+    private static boolean isBad(String revision) {
+        return !revision.equals("old") && !revision.startsWith("good");
+    }
+
+    private void release(String revision) {
+        set.push(revision);
+        set.run(PAST_TIMEOUT);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.ashlar.node.kubernetes;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.PemTrustOptions;
+
+import dev.ashlar.access.HttpAnswer;
+
+/**
+ * Connection to the API server of Kubernetes, as the pod's service account. The token is read for each request, since
+ * Kubernetes renews it while the pod lives. A changed CA needs a new instance.
+ *
+ * <p>Blocks: never call it on an event loop.
+ */
+public final class KubernetesApi implements AutoCloseable {
+    /** Where Kubernetes mounts the namespace, the token and the CA. */
+    public static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+
+    private static final int TIMEOUT_MS = 5_000;
+
+    private final Map<String, String> environment;
+    private final Path account;
+    private final boolean tls;
+    private final HttpClient client;
+
+    public KubernetesApi(Vertx vertx, Map<String, String> environment, Path account) {
+        this.environment = environment;
+        this.account = account;
+        Path ca = account.resolve("ca.crt");
+        this.tls = Files.isReadable(ca);
+        HttpClientOptions options = new HttpClientOptions().setConnectTimeout(TIMEOUT_MS);
+        if (tls) {
+            options.setSsl(true).setTrustOptions(new PemTrustOptions().addCertPath(ca.toString()));
+        }
+        this.client = vertx.createHttpClient(options);
+    }
+
+    /** Whether this process runs in a pod that has a token. */
+    public static boolean isAvailable(Map<String, String> environment, Path account) {
+        return !host(environment).isEmpty() && Files.isReadable(account.resolve("token"));
+    }
+
+    public String namespace() throws IOException {
+        return Files.readString(account.resolve("namespace")).strip();
+    }
+
+    public HttpAnswer get(String path) throws IOException, InterruptedException {
+        return send(HttpMethod.GET, path, "");
+    }
+
+    /** Sends JSON, which for {@code PATCH} is a merge patch. Fails only when there is no response. */
+    public HttpAnswer send(HttpMethod method, String path, String json) throws IOException, InterruptedException {
+        String type = method.equals(HttpMethod.PATCH) ? "application/merge-patch+json" : "application/json";
+        RequestOptions request = new RequestOptions()
+                .setMethod(method)
+                .setHost(host(environment))
+                .setPort(port())
+                .setURI(path)
+                .setTimeout(TIMEOUT_MS)
+                .putHeader("Accept", "application/json")
+                .putHeader("Content-Type", type)
+                .putHeader("Authorization", "Bearer " + token());
+        try {
+            return HttpAnswer.of(client.request(request), Buffer.buffer(json))
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(2L * TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new IOException(
+                    "the request to the API server at " + request.getHost() + " failed: " + cause.getMessage(), e);
+        }
+    }
+
+    /** Token of the service account; empty without TLS, over which alone the token may be sent. */
+    private String token() throws IOException {
+        return tls ? Files.readString(account.resolve("token")).strip() : "";
+    }
+
+    private static String host(Map<String, String> environment) {
+        return environment.getOrDefault("KUBERNETES_SERVICE_HOST", "");
+    }
+
+    private int port() throws IOException {
+        String port = environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
+        try {
+            return Integer.parseInt(port);
+        } catch (NumberFormatException e) {
+            throw new IOException("KUBERNETES_SERVICE_PORT is '" + port + "', which is not a number", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        var unused = client.close();
+    }
+}

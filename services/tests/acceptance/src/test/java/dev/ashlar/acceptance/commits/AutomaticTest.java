@@ -1,0 +1,74 @@
+package dev.ashlar.acceptance.commits;
+
+import java.nio.file.Path;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The rollout commands in the environment {@code automatic}, with a stand-in for kubectl. */
+class AutomaticTest {
+    private static final String CLUSTER = """
+            cluster() {
+              case $* in
+                *port-forward*) echo 'Forwarding from 127.0.0.1:1 -> 9000' ;;
+                *name=coordinator*) echo coordinator-0 ;;
+                *applications*) echo "Synced|Healthy|$(git rev-parse HEAD)|Succeeded|" ;;
+                *statefulset*) echo "$SET" ;;
+              esac
+            }
+            curl() { [[ $* == */q/metrics ]] && echo "$PAGE" > "${@: -2:1}"; }
+            export -f cluster curl
+            export KUBECTL=cluster FORCE=0
+            """;
+
+    private Installation user;
+
+    @BeforeEach
+    void install(@TempDir Path directory) throws Exception {
+        user = Installation.create(directory);
+    }
+
+    @Test
+    void switchNeedsNewCoordinatorsAndDataFormat4() throws Exception {
+        String command = CLUSTER + "PAGE='%s' bin/rollout switch automatic";
+
+        assertThat(user.refused(command.formatted("ashlar_shards 1.0"))).contains("coordinator-0 is older");
+        assertThat(user.refused(command.formatted("ashlar_cluster_data_format 3.0")))
+                .contains("ashlar finalize");
+        assertThat(user.refused("FORCE=0 bin/rollout switch automatic")).contains("cannot read the coordinators");
+
+        user.run(command.formatted("ashlar_cluster_data_format 4.0"));
+        assertThat(user.running("gitops/overlays/current/store")).endsWith("partition 1000000");
+    }
+
+    @Test
+    void releaseSucceedsOnlyWhenItsOwnRevisionIsComplete() throws Exception {
+        user.run("bin/rollout switch automatic && bin/rollout release 2.0.0");
+        String command = CLUSTER + "WAIT=1 SET='%s' bin/rollout release 2.0.0";
+
+        assertThat(user.run(command.formatted("b|2 b|2 b|0|0|0|0|complete|||"))).contains("done");
+        assertThat(user.refused(command.formatted("a|2 b|2 b|0|0|0|0|complete|||")))
+                .contains("waiting for the leading coordinator");
+        assertThat(user.refused(command.formatted("a|2 b|2 a|0|0|0|0|complete|||")))
+                .contains("waiting for the leading coordinator");
+        assertThat(user.refused(command.formatted("a|2 b|2 b|0|0|0|0|rejected|taken back||it crashed")))
+                .contains("it crashed", "git revert");
+        assertThat(user.refused(command.formatted("a|2 b|2 b|0|0|0|0|held|x||no metrics")))
+                .contains("no metrics");
+        assertThat(user.refused("WAIT=1 bin/rollout release 2.0.0")).contains("verdict is unknown");
+    }
+
+    @Test
+    void switchToRollingNeedsNoClusterButStartsNoRejectedRevision() throws Exception {
+        user.run("bin/rollout switch automatic");
+
+        assertThat(user.refused(CLUSTER + "SET='a|2 b|2 b|0|0|0|0|rejected|||' bin/rollout switch rolling"))
+                .contains("revert its commit first");
+
+        user.run("FORCE=0 bin/rollout switch rolling");
+        assertThat(user.running("gitops/overlays/current/store")).endsWith("partition 0");
+    }
+}

@@ -1,0 +1,43 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
+# `rollout.automatic` of the chart, with TLS: a changed setting reaches all stores by `helm upgrade`, and no request
+# fails. Helm can take the partition back afterwards.
+helm_up || { not_run "there is no Helm here (HELM)"; return 0; }
+client_up
+make -s chart > /dev/null
+uninstall
+helm_apply() { # [ARGUMENTS]
+  "$HELM" upgrade --install ashlar "target/dist/ashlar-chart-$built_version.tgz" -n "$namespace" \
+    --set "image.registry=$REGISTRY,tls.enabled=true,etcd.enabled=true" \
+    --set "rollout.automatic=true,rollout.soak=$drill_soak,rollout.thresholds=$drill_thresholds" "$@" > "$work/helm.out" 2>&1 ||
+    die "helm: $(tail -3 "$work/helm.out")"
+}
+k create namespace "$namespace" > /dev/null
+gitops/components/tls/make-certificates "$work/helm-tls" > /dev/null 2>&1
+kn create secret generic ashlar-tls --from-file="$work/helm-tls/"{tls.crt,tls.key,ca.crt} > /dev/null
+helm_apply --wait
+feed_client 'cat > /tmp/ca.crt' < "$work/helm-tls/ca.crt"
+feed_client 'cat > /tmp/curlrc' << END
+cacert = /tmp/ca.crt
+header = "Authorization: Bearer $(kn get secret ashlar-auth -o 'jsonpath={.data.admin-token}' | base64 -d)"
+END
+service_scheme=https
+eventually 120 "first write" put "$(service_url)" drill/helm kept
+
+load_start setting
+began=$(now_ms)
+helm_apply --set store.env.ASHLAR_CONCURRENCY_MAX=4000
+rollout_ends ^complete
+[ "$(kn get pod store-{0,1,2} -o 'jsonpath={..env[?(@.name=="ASHLAR_CONCURRENCY_MAX")].value}')" = '4000 4000 4000' ] ||
+  die "a store lacks the setting"
+figures=$(set_field '{.metadata.annotations.status\.ashlar\.dev/figures}')
+[[ $figures == *'rounds passed'* ]] || die "the setting was not judged"
+seen "all stores have the setting $(ms_since "$began") after helm upgrade; $figures"
+load_clean setting
+
+helm_apply --set store.env.ASHLAR_CONCURRENCY_MAX=4000,rollout.automatic=false
+[ "$(set_field '{.spec.updateStrategy.rollingUpdate.partition}')" = 0 ] || die "Helm has not taken the partition back"
+
+service_scheme=http
+in_client ': > /tmp/curlrc'
+delete_namespace
+[ -z "$next_drill" ] || next_drill_uninstalls || reinstall
