@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.stop;
 import java.util.List;
 import java.util.Set;
 
+import dev.ashlar.coordinator.stop.StoreStop.Question;
 import dev.ashlar.coordinator.membership.VoterHealth;
 
 /**
@@ -28,10 +29,9 @@ public final class CoordinatorStop {
      * @param ledMs for how long this coordinator has led, in milliseconds
      * @param storesGone see {@link Shutdown#storesGone}
      * @param name the coordinator that wants to stop
-     * @param asks whether the coordinator itself asks; the gate makes no exception for sick disks
      */
-    public static List<String> blockers(
-            CoordinatorsSeen seen, Set<String> stopping, long ledMs, boolean storesGone, String name, boolean asks) {
+    static List<String> blockers(
+            CoordinatorsSeen seen, Set<String> stopping, long ledMs, boolean storesGone, String name, Question question) {
         int voters = seen.members().size();
         if (voters <= 2 || storesGone) {
             return List.of();
@@ -40,10 +40,10 @@ public final class CoordinatorStop {
             return List.of("the leading coordinator was elected " + ledMs / 1_000
                     + " s ago and does not know yet who else is stopping");
         }
-        VoterHealth.Grade required = asks
+        VoterHealth.Grade required = question != Question.GATE
                 ? StopQuorum.requiredGrade(seen.members().stream()
                         .map(member -> seen.health(member, stopping))
-                        .toList())
+                        .toList(), question == Question.STOP_AMONG_SLOW)
                 : VoterHealth.Grade.HEALTHY;
         List<String> missing = seen.members().stream()
                 .filter(member -> !member.equals(name) && !seen.health(member, stopping).isAtLeast(required))

@@ -47,6 +47,7 @@ public final class Stops {
     private long leaderAskedMs;
 
     private final Map<StoreId, Waiting> waiting = new HashMap<>();
+    private final StopQuorum quorum = new StopQuorum();
 
     /** The gate of a store: whether all its shards would serve without it. Records nothing. */
     public synchronized GateAnswer mayStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
@@ -59,7 +60,10 @@ public final class Stops {
         GateAnswer answer = GateAnswer.of(
                 stopping.contains(store.id())
                         ? List.of()
-                        : StoreStop.blockers(Question.STOP, state, observed, stopping, store, nowMs));
+                        : quorum.blockers(
+                                store.id().toString(),
+                                slow -> StoreStop.blockers(question(slow), state, observed, stopping, store, nowMs),
+                                nowMs));
         if (answer.reasons().isEmpty()) {
             stores.put(store.id(), store.incarnation());
             waiting.remove(store.id());
@@ -67,6 +71,10 @@ public final class Stops {
             waiting.put(store.id(), new Waiting(answer.reasons(), nowMs));
         }
         return answer;
+    }
+
+    private static Question question(boolean slowCounts) {
+        return slowCounts ? Question.STOP_AMONG_SLOW : Question.STOP;
     }
 
     /** The stores that were allowed to stop and have not started again. */
@@ -95,8 +103,14 @@ public final class Stops {
                         List.of("the leading coordinator stops after the others: " + String.join(", ", others)));
             }
         }
+        Set<String> stopping = coordinatorsSinceMs.keySet();
         GateAnswer answer = GateAnswer.of(
-                CoordinatorStop.blockers(seen, coordinatorsSinceMs.keySet(), ledMs, storesGone && asks, name, asks));
+                asks
+                        ? quorum.blockers(
+                                name,
+                                slow -> CoordinatorStop.blockers(seen, stopping, ledMs, storesGone, name, question(slow)),
+                                nowMs)
+                        : CoordinatorStop.blockers(seen, stopping, ledMs, false, name, Question.GATE));
         if (asks && answer.reasons().isEmpty()) {
             coordinatorsSinceMs.put(name, nowMs);
         }

@@ -48,6 +48,8 @@ public final class StoreStop {
     enum Question {
         /** A store that was told to stop: is waiting of use? */
         STOP,
+        /** The same, when slow voters may count. */
+        STOP_AMONG_SLOW,
         /** A person or a script: would every shard of the store serve without it? */
         GATE
     }
@@ -132,12 +134,14 @@ public final class StoreStop {
         boolean waitingIsInVain = wanted <= 2
                 || (leader.isEmpty() && leaderlessMs(shard) >= GONE_MS)
                 || voters.stream().filter(voter -> !isGone(shard, voter)).count() < serving;
-        if (waitingIsInVain && question == Question.STOP) {
+        if (waitingIsInVain && question != Question.GATE) {
             return;
         }
         Map<StoreId, VoterHealth> health = new LinkedHashMap<>();
         voters.forEach(voter -> health.put(voter.store(), health(shard, voter)));
-        Grade required = question == Question.STOP ? StopQuorum.requiredGrade(health.values()) : Grade.HEALTHY;
+        Grade required = question == Question.GATE
+                ? Grade.HEALTHY
+                : StopQuorum.requiredGrade(health.values(), question == Question.STOP_AMONG_SLOW);
         health.remove(store.id());
         List<String> missing = health.entrySet().stream()
                 .filter(other -> !other.getValue().isAtLeast(required))
@@ -178,7 +182,8 @@ public final class StoreStop {
         boolean isStuck = seen.filter(
                         s -> s.steadyAt(nowMs) && report(s, shard, voter).isEmpty())
                 .isPresent();
-        return silentMs(voter.store(), seen) >= GONE_MS || isStuck;
+        boolean stores = new ShardHealth(state, shard, observed, nowMs).of(voter).isAtLeast(Grade.SLOW);
+        return silentMs(voter.store(), seen) >= GONE_MS || (isStuck && !stores);
     }
 
     /**

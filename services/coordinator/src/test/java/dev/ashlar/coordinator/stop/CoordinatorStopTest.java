@@ -2,7 +2,6 @@ package dev.ashlar.coordinator.stop;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Test;
@@ -39,13 +38,16 @@ class CoordinatorStopTest {
         CoordinatorsSeen all = new CoordinatorsSeen(
                 "coordinator-0", THREE, List.of(), THREE.stream().collect(Collectors.toMap(name -> name, _ -> slow)));
 
-        assertThat(CoordinatorStop.blockers(one, Set.of(), LED_MS, false, "coordinator-2", true))
-                .containsExactly("coordinator-1 has a slow disk");
-        assertThat(CoordinatorStop.blockers(one, Set.of(), LED_MS, false, "coordinator-1", true))
-                .isEmpty();
-        assertThat(CoordinatorStop.blockers(all, Set.of(), LED_MS, false, "coordinator-2", true))
-                .isEmpty();
+        assertThat(keepAsking(one, "coordinator-2")).containsExactly("coordinator-1 has a slow disk");
+        assertThat(keepAsking(one, "coordinator-1")).isEmpty();
+        assertThat(keepAsking(all, "coordinator-2")).isEmpty();
         assertThat(ask(all, "coordinator-2")).as("the gate").hasSize(2);
+    }
+
+    private static List<String> keepAsking(CoordinatorsSeen seen, String name) {
+        Stops fresh = new Stops();
+        fresh.coordinatorStop(seen, LED_MS, false, name, true, NOW - StopQuorum.SLOW_FOR_MS);
+        return fresh.coordinatorStop(seen, LED_MS, false, name, true, NOW).reasons();
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.MemberProgress;
@@ -44,6 +45,10 @@ final class Scene {
     final Map<String, Long> unstoredMs = new HashMap<>();
     final Set<String> unconfirmed = new HashSet<>();
 
+    /** Stores whose replica of shard 0 is damaged. */
+    final Set<String> damaged = new HashSet<>();
+
+    private long nowMs = NOW;
     long leadingSinceMs = 0;
     final Stops stops = new Stops();
 
@@ -57,12 +62,18 @@ final class Scene {
 
     /** The reasons for which the gate of a store says hold. */
     List<String> gate(String name) {
-        return stops.mayStop(state, observed(), record(name), NOW).reasons();
+        return stops.mayStop(state, observed(), record(name), nowMs).reasons();
     }
 
     /** Lets a store ask once for the permission to stop. Returns the reasons to wait; empty when the store stops. */
     List<String> stop(String name) {
-        return stops.requestStop(state, observed(), record(name), NOW).reasons();
+        return stops.requestStop(state, observed(), record(name), nowMs).reasons();
+    }
+
+    /** As {@link #stop}, after a pause in which all stores that are not silent go on reporting the same. */
+    List<String> stopAfter(long pauseMs, String name) {
+        nowMs += pauseMs;
+        return stop(name);
     }
 
     private StoreRecord record(String name) {
@@ -71,15 +82,15 @@ final class Scene {
 
     Observed observed() {
         Observations observations = new Observations(leadingSinceMs);
-        for (long at = NOW - 60_000; at <= NOW; at += 1_000) {
+        for (long at = NOW - 60_000; at <= nowMs; at += 1_000) {
             for (var store : state.presentStores()) {
                 String name = store.id().name();
-                if (at >= upSinceMs.getOrDefault(name, 0L) && at <= silentSinceMs.getOrDefault(name, NOW)) {
+                if (at >= upSinceMs.getOrDefault(name, 0L) && at <= silentSinceMs.getOrDefault(name, nowMs)) {
                     observations.onHeartbeat(state, store.id(), beat(store.id()), at);
                 }
             }
         }
-        observations.refresh(state, NOW);
+        observations.refresh(state, nowMs);
         return observations.snapshot();
     }
 
@@ -102,7 +113,13 @@ final class Scene {
                 0,
                 0,
                 readiness.getOrDefault(name, "ready"),
-                List.of());
+                List.of(),
+                damaged.contains(name) ? List.of(damage(store)) : List.of(),
+                0);
+    }
+
+    private ReplicaCheck damage(StoreId store) {
+        return new ReplicaCheck(0, state.shards().get(0).on(store).orElseThrow().replica(), 0, 0, "", "a bad block");
     }
 
     private ReplicaReport report(ShardRecord shard, ReplicaRecord replica) {

@@ -112,7 +112,9 @@ class SickVoterTest {
         "ok link link,      a b c",
         "ok slow hung,      c",
         "ok slow full,      c",
-        "ok slow cut,       c",
+        "ok slow cut,       ''",
+        "ok unknown hung,   ''",
+        "ok broken broken,  ''",
         "full full down,    c",
         "ok ok ok hung ok,  a b c d e",
         "ok ok ok hung cut, d e",
@@ -122,7 +124,7 @@ class SickVoterTest {
     })
     void aStopLeavesAMajorityThatIsAsGoodAsThePresentOne(String faults, String permitted) {
         List<String> stopping = names(faults).stream()
-                .filter(name -> scene(faults).stop(name).isEmpty())
+                .filter(name -> keepAsking(scene(faults), name).isEmpty())
                 .toList();
 
         assertThat(String.join(" ", stopping)).isEqualTo(permitted);
@@ -134,7 +136,7 @@ class SickVoterTest {
         Scene scene = scene(faults);
 
         assertThat(scene.gate("c")).isNotEmpty();
-        assertThat(scene.stop("c")).isEmpty();
+        assertThat(keepAsking(scene, "c")).isEmpty();
         assertThat(scene.stop("b")).contains("shard 0: c is stopping");
     }
 
@@ -151,6 +153,25 @@ class SickVoterTest {
         assertThat(health.problems())
                 .containsExactly(
                         "c-0 (coordinator): disk_degraded", "c-1 (coordinator) does not respond to the leader");
+    }
+
+    /** In an idle shard, a hanging disk leaves no entry unstored and looks like a slow one. */
+    @Test
+    void singleSlowSyncsDoNotReleaseAHeldStop() {
+        Scene scene = scene("ok ok slow");
+
+        for (int stall = 0; stall < 3; stall++) {
+            scene.alarms.put("b", List.of(Alarms.DISK_SLOW));
+            assertThat(scene.stop("b")).isNotEmpty();
+            assertThat(scene.stopAfter(10_000, "b")).isNotEmpty();
+            scene.alarms.remove("b");
+            assertThat(scene.stopAfter(1_000, "b")).isNotEmpty();
+        }
+    }
+
+    private static List<String> keepAsking(Scene scene, String name) {
+        scene.stop(name);
+        return scene.stopAfter(StopQuorum.SLOW_FOR_MS, name);
     }
 
     private static List<String> names(String faults) {
@@ -174,6 +195,10 @@ class SickVoterTest {
                 case "degraded" -> scene.alarms.put(name, List.of(Alarms.DISK_DEGRADED));
                 case "full" -> scene.alarms.put(name, List.of(Alarms.DISK_FULL));
                 case "no-room" -> scene.alarms.put(name, List.of(Alarms.NO_ROOM_FOR_SNAPSHOT + 0));
+                case "broken" -> {
+                    scene.damaged.add(name);
+                    scene.notRunning.add(name);
+                }
                 case "cut" -> scene.cutOff.add(name);
                 case "lag" -> scene.lagEntries.put(name, Limits.GATE_LAG_ENTRIES_MAX + 1);
                 case "mute" -> scene.silentToLeaderMs.put(name, VoterHealth.TIMELY_MS + 1);
