@@ -4,7 +4,7 @@
 is_automatic() { [[ $environment == automatic && $service == store ]]; }
 
 # Sets `rollout_phase`, `rollout_step`, `rollout_text` and `rollout_figures` from the stores' StatefulSet. The phase is
-# `pending` until the coordinator has seen the pod template, a retry and a skip.
+# `pending` until the coordinator has seen the pod template, a retry and a skip; `last_phase` is the one that it wrote.
 read_rollout() {
   local fields current wanted found retry retried skip skipped message
   local seen='.metadata.annotations.status\.ashlar\.dev' stated='.metadata.annotations.ashlar\.dev/rollout'
@@ -12,7 +12,7 @@ read_rollout() {
 {.metadata.generation} {.status.updateRevision}|{.status.observedGeneration} {$seen/revision}|{$stated-retry}|{$seen/retry}|\
 {$stated-skip}|{$seen/skip}|{$seen/phase}|{$seen/step}|{$seen/figures}|{$seen/message}") || fields=''
   IFS='|' read -r current wanted found retry retried skip skipped rollout_phase rollout_step rollout_figures message <<< "$fields"
-  rollout_text="$rollout_phase, $rollout_step${message:+: $message}"
+  last_phase=$rollout_phase rollout_text="$rollout_phase, $rollout_step${message:+: $message}"
   if [ -z "$fields" ]; then
     rollout_phase=unknown rollout_text="unknown, since kubectl cannot read the StatefulSet store in $namespace"
   elif [[ $wanted != "$found" || ($rollout_phase == complete && $current != "${wanted#* }") ||
@@ -29,6 +29,9 @@ rollout_complete() {
   trouble="the rollout is $rollout_text"
   case $rollout_phase:$rollout_step in
     'rejected:taking back') ;;
+    'progressing:waiting to start')
+      [[ $rollout_text != *store-* ]] || trouble+='. If this commit is the fix, raise ashlar.dev/rollout-skip'
+      ;;
     rejected:*) given_up="Git still has this revision: push a fix, or run $make rollback or git revert" ;;
     held:*) given_up='It continues when the cause is gone: see docs/operations/automatic.md' ;;
   esac
@@ -61,6 +64,8 @@ refuse_automatic() {
 
 refuse_rejected_revision() { # ENVIRONMENT that would start it
   read_rollout
+  [ "$rollout_phase" != unknown ] || say "warning: the rollout is $rollout_text. $1 starts the revision in git, even a rejected one"
+  [ "${running##*/}" != stopped ] || rollout_phase=$last_phase
   [[ $rollout_phase != rejected || -n $force ]] ||
-    die "the rollout is $rollout_text. $1 would give that revision to all stores: revert its commit first, or set FORCE=1; nothing was changed"
+    die "the last revision was rejected, and $1 would give it to all stores: revert its commit first, or set FORCE=1; nothing was changed"
 }

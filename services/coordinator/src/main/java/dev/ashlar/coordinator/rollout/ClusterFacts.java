@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.rollout;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +19,7 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * What a rollout needs to know from the leading coordinator. Stores are named as their pods are.
  *
  * @param voters the stores with a voter of shard 0; empty before the shards are placed
+ * @param votersOfAnyShard the stores on which some quorum depends
  * @param leader the store that leads shard 0, or empty
  * @param preferredLeader the store that should lead shard 0, or empty
  * @param unhealthy by store: why one of its voters is not healthy, as a sentence
@@ -26,6 +28,7 @@ import dev.ashlar.coordinator.state.ShardRecord;
 record ClusterFacts(
         int dataFormat,
         Set<String> voters,
+        Set<String> votersOfAnyShard,
         String leader,
         String preferredLeader,
         Map<String, String> unhealthy,
@@ -34,9 +37,11 @@ record ClusterFacts(
     static ClusterFacts of(Control.Seen seen) {
         ClusterState state = seen.state();
         Map<String, String> unhealthy = new TreeMap<>();
+        Set<String> votersOfAnyShard = new HashSet<>();
         for (ShardRecord shard : state.shards().values()) {
             ShardHealth health = new ShardHealth(state, shard, seen.observed(), seen.nowMs());
             for (ReplicaRecord voter : shard.voters()) {
+                votersOfAnyShard.add(name(voter));
                 VoterHealth found = health.of(voter);
                 if (!found.isHealthy()) {
                     unhealthy.putIfAbsent(
@@ -54,6 +59,7 @@ record ClusterFacts(
                         .flatMap(shard -> shard.voters().stream())
                         .map(ClusterFacts::name)
                         .collect(Collectors.toSet()),
+                votersOfAnyShard,
                 seen.observed()
                         .leader(0, seen.nowMs())
                         .flatMap(leader -> first.flatMap(shard -> shard.replica(leader.replica())))

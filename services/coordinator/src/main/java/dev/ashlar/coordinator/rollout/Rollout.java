@@ -135,6 +135,11 @@ final class Rollout {
             return reject("Kubernetes has not created " + next.name() + "; see the events of the StatefulSet");
         }
         // The safe stop waits for the updated pods, so their failure must not leave the partition lowered.
+        for (Pod pod : set.updated()) {
+            if (pod.state().equals("unready")) {
+                return reject(pod.name() + " has lost its readiness");
+            }
+        }
         boolean updatedServe = set.updated().stream().allMatch(Pod::isReady);
         return updatedServe ? Plan.lowered(status, next.ordinal()) : Plan.resting(status);
     }
@@ -156,9 +161,10 @@ final class Rollout {
         return switch (verdict.kind()) {
             case WAIT -> Plan.resting(soaking(trial, reason)).judging(trial);
             case REVERT -> reject(trial.stage() == Stage.LEADER ? "with the canary as leader, " + reason : reason);
+            // An updated leader may be the cause, so the next soak is under an old one.
             case HOLD ->
                 Plan.resting(status.at(Phase.HELD, SOAKING_AGAIN, reason, nowS)
-                        .with(status.stage() == Stage.LEADER ? Stage.FOLLOWER : status.stage()));
+                        .with(Stage.FOLLOWER));
             case PROMOTE -> promote(next, trial, reason);
         };
     }
@@ -206,12 +212,15 @@ final class Rollout {
         return Plan.resting(status.at(Phase.REJECTED, step, reason, nowS)).deleting(nextToTakeBack(notCurrent()), set);
     }
 
-    /** A pod that serves goes only while all others do. The safe stop then checks the quorum of each shard. */
+    /** A pod that serves goes only while all voters do. The safe stop then checks the quorum of each shard. */
     private Optional<Pod> nextToTakeBack(List<Pod> pods) {
         Optional<Pod> unready =
                 pods.stream().filter(pod -> !pod.isReady() && !pod.isStopping()).findFirst();
+        boolean mayGo = pods.stream().noneMatch(Pod::isStopping)
+                && set.pods().stream()
+                        .allMatch(pod -> pod.isReady() || !cluster.votersOfAnyShard().contains(pod.name()));
         // The safe stop of a ready pod may wait for a crashing one, which therefore does not wait its turn.
-        return unready.or(() -> pods.stream().findFirst().filter(pod -> unreadyPod().isEmpty()));
+        return unready.or(() -> pods.stream().findFirst().filter(pod -> mayGo));
     }
 
     /** The StatefulSet controller waits for each pod to be ready, which none becomes while a majority is broken. */

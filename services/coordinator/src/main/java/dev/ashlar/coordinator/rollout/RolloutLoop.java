@@ -95,7 +95,6 @@ public final class RolloutLoop {
                 LOG.warn(held.get().text(), failed instanceof IOException ? null : failed);
             }
             report = held;
-            running = Optional.empty();
         }
     }
 

@@ -38,7 +38,7 @@ final class Sampler {
     List<PodSample> sample(StoreSet set, ClusterFacts cluster, Trial trial) throws InterruptedException {
         Optional<String> unprepared = prepareKeyspace(set, cluster);
         List<Callable<PodSample>> tasks = new ArrayList<>();
-        set.pods().forEach(pod -> tasks.add(() -> sample(pod, set.isUpdated(pod), cluster, trial, unprepared)));
+        set.pods().forEach(pod -> tasks.add(() -> sample(pod, set, cluster, trial, unprepared)));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<PodSample> samples =
                     threads.invokeAll(tasks).stream().map(task -> task.resultNow()).toList();
@@ -47,31 +47,32 @@ final class Sampler {
         }
     }
 
-    private PodSample sample(Pod pod, boolean updated, ClusterFacts cluster, Trial trial, Optional<String> unprepared)
+    private PodSample sample(Pod pod, StoreSet set, ClusterFacts cluster, Trial trial, Optional<String> unprepared)
             throws InterruptedException {
         Optional<ProbeTarget> target = target(pod, cluster);
         StoreMetrics metrics = target.isPresent() ? probes.metrics(target.get()) : StoreMetrics.UNREADABLE;
         // A pod on a lost node stays ready for a while. Its silence is missing evidence, not a failed probe.
         ProbeResult result = metrics.isReadable() && unprepared.isEmpty()
-                ? probes.run(target.orElseThrow())
+                ? probes.run(target.orElseThrow(), oldestStore(set, cluster).orElseThrow())
                 : ProbeResult.notRun(unprepared.orElse("it does not respond"));
         boolean shouldLead =
                 trial.leaders().indexOf(pod.name()) == 0 && !trial.leaders().contains(cluster.leader());
         String obstacle =
                 cluster.unhealthy().getOrDefault(pod.name(), shouldLead ? pod.name() + " does not lead shard 0 yet" : "");
         return new PodSample(
-                pod.name(), updated, pod.state(), pod.restarts(), pod.uid(), pod.readySince(), metrics, result, obstacle);
+                pod.name(), set.isUpdated(pod), pod.state(), pod.restarts(), pod.uid(), pod.readySince(), metrics, result, obstacle);
     }
 
     /** Returns why there is no keyspace. Once it exists, a failure here must not keep the probes from finding its cause. */
     private Optional<String> prepareKeyspace(StoreSet set, ClusterFacts cluster) throws InterruptedException {
         keyspaceDeleted = false;
         try {
+            ProbeTarget store = oldestStore(set, cluster).orElseThrow(() -> new IOException("no store is ready"));
             if (!keyspaceCreated || keyspaceMissed) {
-                probes.createKeyspace(anyStore(set, cluster));
+                probes.createKeyspace(store);
                 keyspaceCreated = true;
             }
-            probes.limitKeyspace(anyStore(set, cluster));
+            probes.limitKeyspace(store);
             return Optional.empty();
         } catch (IOException failed) {
             return keyspaceCreated
@@ -96,11 +97,10 @@ final class Sampler {
     }
 
     /** The lowest ordinal is updated last. */
-    private static ProbeTarget anyStore(StoreSet set, ClusterFacts cluster) throws IOException {
+    private static Optional<ProbeTarget> oldestStore(StoreSet set, ClusterFacts cluster) {
         return set.pods().stream()
                 .flatMap(pod -> target(pod, cluster).stream())
-                .findFirst()
-                .orElseThrow(() -> new IOException("no store is ready"));
+                .findFirst();
     }
 
     private static Optional<ProbeTarget> target(Pod pod, ClusterFacts cluster) {

@@ -105,11 +105,14 @@ final class ModelSet {
                 .toList();
         StoreSet set = new StoreSet(current, update, update, partition, Map.copyOf(annotations), wanted, obstacle);
         Plan plan = Rollout.decide(
-                set, new ClusterFacts(dataFormat, voters, "", "", unhealthy, Map.of()), verdicts, ++nowS);
+                set, new ClusterFacts(dataFormat, voters, voters, "", "", unhealthy, Map.of()), verdicts, ++nowS);
         boolean takesServingPod = plan.delete().filter(Pod::isReady).isPresent()
                 || (plan.partition() < partition && plan.status().stage() != Stage.UNJUDGED);
         if (takesServingPod) {
-            assertThat(wanted).as("pods while another is taken down").allMatch(Pod::isReady);
+            assertThat(wanted)
+                    .as("voters while another pod is taken down")
+                    .filteredOn(pod -> voters.contains(pod.name()))
+                    .allMatch(Pod::isReady);
         }
         annotations.putAll(plan.status().annotations());
         partition = plan.partition();

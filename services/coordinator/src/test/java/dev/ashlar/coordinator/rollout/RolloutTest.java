@@ -139,6 +139,44 @@ class RolloutTest {
     }
 
     @Test
+    void holdAfterTheFirstSoakReturnsTheLeadershipToAnOldPod() {
+        set.push("good");
+        set.runUntil("stopping store-1");
+
+        set.evidenceIsMissing = true;
+        set.runUntil("repeating the soak");
+        set.run(1);
+
+        assertThat(set.verdicts.keySet()).flatMap(Trial::leaders).containsExactly("store-0");
+    }
+
+    @Test
+    void canaryThatHangsWhileTheNextPodStopsIsRejectedAtOnce() {
+        set.push("good");
+        set.runUntil("stopping store-1");
+
+        set.state(2, "unready");
+        set.coordinator();
+
+        assertThat(set.status().sentence("good")).contains("is rejected", "store-2 has lost its readiness");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"store-1, old", "store-0, wrong"})
+    void takeBackWaitsOnlyForPodsThatVote(String voter, String canaryRuns) {
+        set.voters = Set.of(voter, "store-2");
+        set.push("wrong");
+        set.runUntil("judging 1 of 3 stores as follower");
+        set.run(1);
+
+        set.state(0, "CrashLoopBackOff");
+        set.run(20);
+
+        assertThat(set.status().phase()).isEqualTo(Phase.REJECTED);
+        assertThat(set.revisions()).endsWith(canaryRuns);
+    }
+
+    @Test
     void canaryThatIsAlwaysEvictedIsRejected() {
         set.push("good");
 

@@ -39,9 +39,11 @@ final class ProbeRound {
         this.keyspace = keyspace;
     }
 
-    ProbeResult run() throws InterruptedException {
+    ProbeResult run(ProbeTarget reference) throws InterruptedException {
         try {
             httpKeys();
+            probe = "of /v1/kv";
+            new KeyTableProbe(calls, json, reference).check(store);
             if (store.etcdPort() != 0) {
                 etcdKeys();
                 etcdLeaseAndLock();
@@ -73,9 +75,6 @@ final class ProbeRound {
         String list = calls.send(http("list", HttpMethod.GET, base + "/kv?prefix=" + key), "");
         expect(list, "/items/0/value", base64("second"));
         expect(list, "/items/1/key", "");
-
-        String own = calls.send(http("list of /v1/kv", HttpMethod.GET, "/v1/kv?keys_only=true&prefix=" + key), "");
-        expectEqual("the number of keys", String.valueOf(json.readTree(own).path("items").size()), "0");
     }
 
     private void etcdKeys() throws IOException, InterruptedException {

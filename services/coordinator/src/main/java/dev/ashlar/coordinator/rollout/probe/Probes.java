@@ -40,8 +40,9 @@ public final class Probes {
         }
     }
 
-    public ProbeResult run(ProbeTarget store) throws InterruptedException {
-        return new ProbeRound(calls, json, store, keyspace).run();
+    /** @param reference an old store, which tells what {@code /v1/kv} contains */
+    public ProbeResult run(ProbeTarget store, ProbeTarget reference) throws InterruptedException {
+        return new ProbeRound(calls, json, store, keyspace).run(reference);
     }
 
     /** Creates the keyspace unless it exists. */

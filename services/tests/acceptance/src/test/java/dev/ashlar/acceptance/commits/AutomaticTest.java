@@ -67,8 +67,11 @@ class AutomaticTest {
 
         assertThat(user.refused(CLUSTER + "SET='a|2 b|2 b|0|0|0|0|rejected|||' bin/rollout switch rolling"))
                 .contains("revert its commit first");
+        user.run("bin/rollout switch stopped");
+        assertThat(user.refused(CLUSTER + "SET='s|3 s|3 b|0|0|0|0|rejected|||' bin/rollout switch rolling"))
+                .contains("revert its commit first");
 
-        user.run("FORCE=0 bin/rollout switch rolling");
+        assertThat(user.run("FORCE=0 bin/rollout switch rolling")).contains("warning");
         assertThat(user.running("gitops/overlays/current/store")).endsWith("partition 0");
     }
 }
