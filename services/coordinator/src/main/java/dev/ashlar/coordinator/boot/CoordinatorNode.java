@@ -343,7 +343,11 @@ public class CoordinatorNode {
                 waitingFor = "";
                 if (config.automaticRollout()) {
                     rollouts = Optional.of(RolloutLoop.start(
-                            vertx, access, json, running.control(), running.formation().clusterId()));
+                            vertx,
+                            access,
+                            json,
+                            running.control(),
+                            running.formation().clusterId()));
                 }
             } catch (StateDamagedException damaged) {
                 exitToRejoin(damaged.getMessage());
@@ -354,8 +358,9 @@ public class CoordinatorNode {
     /** Gives up a damaged disk if the other coordinators can replace it, as they replace a lost one. */
     private void exitToRejoin(String damage) throws IOException, InterruptedException {
         if (!Rejoin.isSafe(config.name(), content.formation().orElseThrow(), config.expect(), askPeers())) {
-            throw new IOException(damage + ". Nothing was changed. This coordinator rebuilds itself when it starts while"
-                    + " a majority of the coordinators serves");
+            throw new IOException(
+                    damage + ". Nothing was changed. This coordinator rebuilds itself when it starts while"
+                            + " a majority of the coordinators serves");
         }
         Path aside = directory.setAside();
         LOG.errorf(

@@ -22,8 +22,9 @@ public record GroupHealth(Map<String, VoterHealth> unhealthy, Map<String, List<S
         Map<String, List<String>> alarms = new TreeMap<>();
         for (Member voter : status.voters()) {
             String name = StoreId.parse(voter.nodeId()).name();
-            List<String> raised =
-                    node.heard(voter.nodeId()).map(heard -> heard.report().alarms()).orElse(List.of());
+            List<String> raised = node.heard(voter.nodeId())
+                    .map(heard -> heard.report().alarms())
+                    .orElse(List.of());
             VoterHealth health = VoterHealth.of(group.progress(), voter.replicaId())
                     .withLag(status.lastIndex() - status.matchIndexes().getOrDefault(voter, status.lastIndex()))
                     .withAlarms(raised, ClusterGroup.GROUP_ID);

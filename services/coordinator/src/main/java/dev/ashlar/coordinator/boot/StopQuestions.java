@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
-
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 
@@ -79,7 +78,11 @@ public class StopQuestions {
         List<String> silent = members.stream()
                 .filter(member -> !member.equals(node.name()) && !answered.contains(member))
                 .toList();
-        return new CoordinatorsSeen(node.name(), members, silent, GroupHealth.of(node, running.group()).unhealthy());
+        return new CoordinatorsSeen(
+                node.name(),
+                members,
+                silent,
+                GroupHealth.of(node, running.group()).unhealthy());
     }
 
     private static String name(Member member) {

@@ -1,21 +1,17 @@
 package dev.ashlar.coordinator.bootstrap;
 
-import dev.ashlar.common.disk.DurableFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.disk.DurableFile;
 
 /**
  * The file {@code formation} of the data directory: the coordinators' group, whether its log was ever started on this

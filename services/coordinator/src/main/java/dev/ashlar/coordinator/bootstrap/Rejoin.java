@@ -24,7 +24,8 @@ public final class Rejoin {
                 .map(BootstrapStatus::name)
                 .distinct()
                 .count();
-        int members = Math.max(Math.max(expect, answers.size()), formation.members().size());
+        int members =
+                Math.max(Math.max(expect, answers.size()), formation.members().size());
         return serving > members / 2;
     }
 }

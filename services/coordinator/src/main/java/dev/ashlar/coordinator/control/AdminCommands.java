@@ -91,8 +91,7 @@ public final class AdminCommands {
                 .filter(leader -> leader == voter.replica())
                 .isPresent();
         String subject = "shard " + number;
-        List<ClusterCommand> commands =
-                ManualTransfer.decide(seen.state(), shard, voter, reason, wallMs.getAsLong());
+        List<ClusterCommand> commands = ManualTransfer.decide(seen.state(), shard, voter, reason, wallMs.getAsLong());
         if (commands.isEmpty()) {
             String state = leads ? to + " leads" : "moving to " + to;
             return CompletableFuture.completedFuture(new AdminAnswer(subject, state, false));

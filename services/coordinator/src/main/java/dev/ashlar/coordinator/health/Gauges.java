@@ -79,7 +79,10 @@ public class Gauges {
         gauge(
                 "ashlar_voters_unhealthy",
                 "Voters of the shards and of the coordinators that are not healthy, as the leading coordinator knows",
-                r -> r.control().phases().map(phases -> unhealthyVoters(r, phases)).orElse(0L));
+                r -> r.control()
+                        .phases()
+                        .map(phases -> unhealthyVoters(r, phases))
+                        .orElse(0L));
         gauge(
                 "ashlar_coordinator_descriptors_low",
                 "1 while new connections may be closed for lack of file descriptors",

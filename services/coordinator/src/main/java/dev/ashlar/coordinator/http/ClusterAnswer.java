@@ -6,7 +6,6 @@ import java.util.Optional;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 
-import dev.ashlar.coordinator.boot.GroupHealth;
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ArchiveStatus;
@@ -20,6 +19,7 @@ import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
+import dev.ashlar.coordinator.boot.GroupHealth;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.view.ClusterViews;
@@ -73,7 +73,9 @@ public class ClusterAnswer {
                 health.problems(),
                 access.isOn(),
                 Timeline.NONE,
-                leading.isPresent() ? Summaries.of(state, stores, coordinators, health, phases, rollout) : ClusterSummary.NONE,
+                leading.isPresent()
+                        ? Summaries.of(state, stores, coordinators, health, phases, rollout)
+                        : ClusterSummary.NONE,
                 ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE));
     }
 

@@ -41,7 +41,8 @@ final class Integrity {
     void add(ShardRecord shard, ReplicaCheck check) {
         if (!check.damage().isEmpty()) {
             reported.merge(check.replica(), check.damage(), (old, now) -> old.contains(CORRUPTION) ? old : now);
-        } else if (check.index() > 0 || !reported.getOrDefault(check.replica(), "").contains(CORRUPTION)) {
+        } else if (check.index() > 0
+                || !reported.getOrDefault(check.replica(), "").contains(CORRUPTION)) {
             reported.remove(check.replica());
         }
         if (check.index() <= 0 || check.checksum().isEmpty()) {

@@ -25,7 +25,8 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         if (state.store(replica.store())
                 .filter(store -> store.presence() == Presence.LOST)
                 .isPresent()) {
-            return VoterHealth.absent(Cause.PROCESS, "lost its disk " + replica.store().diskId());
+            return VoterHealth.absent(
+                    Cause.PROCESS, "lost its disk " + replica.store().diskId());
         }
         Optional<StoreSeen> seen = running(replica);
         if (seen.isEmpty()) {

@@ -114,7 +114,8 @@ public final class LeaderMoves {
 
     /** Whether the target can take over at once: writes wait during a transfer. */
     static boolean mayTakeOver(ShardFacts facts, ReplicaRecord target, Observed observed, long nowMs) {
-        Optional<ReplicaReport> report = ReplicaCreation.report(observed, facts.shard().shard(), target);
+        Optional<ReplicaReport> report =
+                ReplicaCreation.report(observed, facts.shard().shard(), target);
         return target.kind() == ReplicaRecord.Kind.VOTER
                 && observed.store(target.store())
                         .filter(s -> s.steadyAt(nowMs) && s.readiness() != Readiness.STARTING && s.takesWritesAt(nowMs))

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.coordinator.membership.VoterHealth.Grade;
 import dev.ashlar.common.cluster.ReplicaRole;
 import dev.ashlar.coordinator.membership.LeaderSeen;
 import dev.ashlar.coordinator.membership.MembersSeen;
@@ -12,6 +11,7 @@ import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.membership.Timing;
 import dev.ashlar.coordinator.membership.VoterHealth;
+import dev.ashlar.coordinator.membership.VoterHealth.Grade;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ReplicaRecord;
@@ -125,8 +125,8 @@ final class ShardFacts {
         int full = state.replicasWanted() - quorum(state.replicasWanted());
         // A damaged voter that still stores entries carries the quorum while another damaged one is replaced.
         // Slow voters do so only in a shard that depends on them already, so that it can move to faster disks.
-        Grade present =
-                VoterHealth.majorityGrade(shard.voters().stream().map(this::health).toList());
+        Grade present = VoterHealth.majorityGrade(
+                shard.voters().stream().map(this::health).toList());
         Grade required = present == Grade.SLOW ? Grade.SLOW : Grade.DAMAGED;
         long storing = votersAfter.stream()
                 .filter(voter -> health(voter).isAtLeast(required))

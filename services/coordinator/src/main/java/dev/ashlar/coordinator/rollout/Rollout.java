@@ -59,8 +59,8 @@ final class Rollout {
     /** The plan while a fault of the configuration prevents any decision. A rejection stays. */
     static Plan blocked(StoreSet set, String why, long nowS) {
         RolloutStatus status = statusOf(set);
-        return Plan.resting(status.at(
-                status.phase() == Phase.REJECTED ? Phase.REJECTED : Phase.HELD, "misconfigured", why, nowS));
+        return Plan.resting(
+                status.at(status.phase() == Phase.REJECTED ? Phase.REJECTED : Phase.HELD, "misconfigured", why, nowS));
     }
 
     private static RolloutStatus statusOf(StoreSet set) {
@@ -85,7 +85,8 @@ final class Rollout {
             return unjudged();
         }
         if (!superseded.isEmpty()) {
-            return Plan.resting(waiting("taking back an earlier revision", unreadyPod().orElse("")))
+            return Plan.resting(waiting(
+                            "taking back an earlier revision", unreadyPod().orElse("")))
                     .deleting(nextToTakeBack(superseded), set);
         }
         return set.updated().stream()
@@ -163,8 +164,7 @@ final class Rollout {
             case REVERT -> reject(trial.stage() == Stage.LEADER ? "with the canary as leader, " + reason : reason);
             // An updated leader may be the cause, so the next soak is under an old one.
             case HOLD ->
-                Plan.resting(status.at(Phase.HELD, SOAKING_AGAIN, reason, nowS)
-                        .with(Stage.FOLLOWER));
+                Plan.resting(status.at(Phase.HELD, SOAKING_AGAIN, reason, nowS).with(Stage.FOLLOWER));
             case PROMOTE -> promote(next, trial, reason);
         };
     }
@@ -218,7 +218,8 @@ final class Rollout {
                 pods.stream().filter(pod -> !pod.isReady() && !pod.isStopping()).findFirst();
         boolean mayGo = pods.stream().noneMatch(Pod::isStopping)
                 && set.pods().stream()
-                        .allMatch(pod -> pod.isReady() || !cluster.votersOfAnyShard().contains(pod.name()));
+                        .allMatch(pod ->
+                                pod.isReady() || !cluster.votersOfAnyShard().contains(pod.name()));
         // The safe stop of a ready pod may wait for a crashing one, which therefore does not wait its turn.
         return unready.or(() -> pods.stream().findFirst().filter(pod -> mayGo));
     }

@@ -90,7 +90,8 @@ public final class RolloutLoop {
                 Thread.sleep(turn(kubernetes) ? ACTIVE_PAUSE_MS : IDLE_PAUSE_MS);
             }
         } catch (IOException | RuntimeException failed) {
-            Optional<Report> held = Optional.of(new Report(Phase.HELD, "Rollouts are held: " + failed.getMessage() + "."));
+            Optional<Report> held =
+                    Optional.of(new Report(Phase.HELD, "Rollouts are held: " + failed.getMessage() + "."));
             if (!held.equals(report)) {
                 LOG.warn(held.get().text(), failed instanceof IOException ? null : failed);
             }
@@ -150,7 +151,8 @@ public final class RolloutLoop {
             sample(set, cluster, plan.trial().get());
         }
         Phase phase = plan.status().phase();
-        boolean isOver = phase == Phase.COMPLETE || (phase == Phase.REJECTED && set.updated().isEmpty());
+        boolean isOver = phase == Phase.COMPLETE
+                || (phase == Phase.REJECTED && set.updated().isEmpty());
         if (isOver) {
             sampler.cleanUp(cluster);
         } else if (phase == Phase.REJECTED) {

@@ -108,7 +108,10 @@ public record RolloutStatus(
     }
 
     private static <T extends Enum<T>> T constant(T[] all, String word) {
-        return Stream.of(all).filter(each -> word(each).equals(word)).findFirst().orElse(all[0]);
+        return Stream.of(all)
+                .filter(each -> word(each).equals(word))
+                .findFirst()
+                .orElse(all[0]);
     }
 
     private static long number(String text) {

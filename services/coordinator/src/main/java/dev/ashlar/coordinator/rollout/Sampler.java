@@ -40,9 +40,11 @@ final class Sampler {
         List<Callable<PodSample>> tasks = new ArrayList<>();
         set.pods().forEach(pod -> tasks.add(() -> sample(pod, set, cluster, trial, unprepared)));
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<PodSample> samples =
-                    threads.invokeAll(tasks).stream().map(task -> task.resultNow()).toList();
-            keyspaceMissed = samples.stream().anyMatch(pod -> pod.probes().detail().contains(Probes.NO_KEYSPACE));
+            List<PodSample> samples = threads.invokeAll(tasks).stream()
+                    .map(task -> task.resultNow())
+                    .toList();
+            keyspaceMissed =
+                    samples.stream().anyMatch(pod -> pod.probes().detail().contains(Probes.NO_KEYSPACE));
             return samples;
         }
     }
@@ -57,10 +59,18 @@ final class Sampler {
                 : ProbeResult.notRun(unprepared.orElse("it does not respond"));
         boolean shouldLead =
                 trial.leaders().indexOf(pod.name()) == 0 && !trial.leaders().contains(cluster.leader());
-        String obstacle =
-                cluster.unhealthy().getOrDefault(pod.name(), shouldLead ? pod.name() + " does not lead shard 0 yet" : "");
+        String obstacle = cluster.unhealthy()
+                .getOrDefault(pod.name(), shouldLead ? pod.name() + " does not lead shard 0 yet" : "");
         return new PodSample(
-                pod.name(), set.isUpdated(pod), pod.state(), pod.restarts(), pod.uid(), pod.readySince(), metrics, result, obstacle);
+                pod.name(),
+                set.isUpdated(pod),
+                pod.state(),
+                pod.restarts(),
+                pod.uid(),
+                pod.readySince(),
+                metrics,
+                result,
+                obstacle);
     }
 
     /** Returns why there is no keyspace. Once it exists, a failure here must not keep the probes from finding its cause. */
@@ -98,9 +108,7 @@ final class Sampler {
 
     /** The lowest ordinal is updated last. */
     private static Optional<ProbeTarget> oldestStore(StoreSet set, ClusterFacts cluster) {
-        return set.pods().stream()
-                .flatMap(pod -> target(pod, cluster).stream())
-                .findFirst();
+        return set.pods().stream().flatMap(pod -> target(pod, cluster).stream()).findFirst();
     }
 
     private static Optional<ProbeTarget> target(Pod pod, ClusterFacts cluster) {

@@ -217,7 +217,8 @@ final class StatefulSets implements AutoCloseable {
 
     private static Map<String, String> annotations(JsonNode object) {
         return object.at("/metadata/annotations").properties().stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().asText()));
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, entry -> entry.getValue().asText()));
     }
 
     /** The element of a list with this value in a field, or a missing node. */

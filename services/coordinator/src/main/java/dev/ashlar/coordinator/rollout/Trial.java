@@ -11,4 +11,9 @@ import dev.ashlar.coordinator.rollout.RolloutStatus.Stage;
  * @param leaders the stores of which one must lead shard 0; empty if any may
  */
 record Trial(
-        List<String> updatedUids, int replicas, Stage stage, List<String> leaders, long soakS, RolloutSettings settings) {}
+        List<String> updatedUids,
+        int replicas,
+        Stage stage,
+        List<String> leaders,
+        long soakS,
+        RolloutSettings settings) {}

@@ -3,8 +3,8 @@ package dev.ashlar.coordinator.stop;
 import java.util.List;
 import java.util.Set;
 
-import dev.ashlar.coordinator.stop.StoreStop.Question;
 import dev.ashlar.coordinator.membership.VoterHealth;
+import dev.ashlar.coordinator.stop.StoreStop.Question;
 
 /**
  * Rule of the safe stop for coordinators: a coordinator must not stop while its group would lose its majority.
@@ -31,7 +31,12 @@ public final class CoordinatorStop {
      * @param name the coordinator that wants to stop
      */
     static List<String> blockers(
-            CoordinatorsSeen seen, Set<String> stopping, long ledMs, boolean storesGone, String name, Question question) {
+            CoordinatorsSeen seen,
+            Set<String> stopping,
+            long ledMs,
+            boolean storesGone,
+            String name,
+            Question question) {
         int voters = seen.members().size();
         if (voters <= 2 || storesGone) {
             return List.of();
@@ -41,12 +46,15 @@ public final class CoordinatorStop {
                     + " s ago and does not know yet who else is stopping");
         }
         VoterHealth.Grade required = question != Question.GATE
-                ? StopQuorum.requiredGrade(seen.members().stream()
-                        .map(member -> seen.health(member, stopping))
-                        .toList(), question == Question.STOP_AMONG_SLOW)
+                ? StopQuorum.requiredGrade(
+                        seen.members().stream()
+                                .map(member -> seen.health(member, stopping))
+                                .toList(),
+                        question == Question.STOP_AMONG_SLOW)
                 : VoterHealth.Grade.HEALTHY;
         List<String> missing = seen.members().stream()
-                .filter(member -> !member.equals(name) && !seen.health(member, stopping).isAtLeast(required))
+                .filter(member ->
+                        !member.equals(name) && !seen.health(member, stopping).isAtLeast(required))
                 .map(member -> member + " " + seen.health(member, stopping).reason())
                 .toList();
         return voters - 1 - missing.size() > voters / 2 ? List.of() : missing;

@@ -108,7 +108,8 @@ public final class Stops {
                 asks
                         ? quorum.blockers(
                                 name,
-                                slow -> CoordinatorStop.blockers(seen, stopping, ledMs, storesGone, name, question(slow)),
+                                slow -> CoordinatorStop.blockers(
+                                        seen, stopping, ledMs, storesGone, name, question(slow)),
                                 nowMs)
                         : CoordinatorStop.blockers(seen, stopping, ledMs, false, name, Question.GATE));
         if (asks && answer.reasons().isEmpty()) {

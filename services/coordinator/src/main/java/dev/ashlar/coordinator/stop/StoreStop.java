@@ -182,7 +182,8 @@ public final class StoreStop {
         boolean isStuck = seen.filter(
                         s -> s.steadyAt(nowMs) && report(s, shard, voter).isEmpty())
                 .isPresent();
-        boolean stores = new ShardHealth(state, shard, observed, nowMs).of(voter).isAtLeast(Grade.SLOW);
+        boolean stores =
+                new ShardHealth(state, shard, observed, nowMs).of(voter).isAtLeast(Grade.SLOW);
         return silentMs(voter.store(), seen) >= GONE_MS || (isStuck && !stores);
     }
 

@@ -85,7 +85,19 @@ class ShardFactsTest {
                         .toList();
                 List<String> alarms = slow.contains(name) ? List.of(Alarms.DISK_SLOW) : List.of();
                 HeartbeatRequest beat = new HeartbeatRequest(
-                        name, "", store.incarnation(), "up", reports, List.of(), alarms, 0, 0, "", List.of(), checks, 0);
+                        name,
+                        "",
+                        store.incarnation(),
+                        "up",
+                        reports,
+                        List.of(),
+                        alarms,
+                        0,
+                        0,
+                        "",
+                        List.of(),
+                        checks,
+                        0);
                 observations.onHeartbeat(state, store.id(), beat, at);
             }
         }
@@ -100,6 +112,7 @@ class ShardFactsTest {
                 .map(member -> new MemberProgress(member.replica(), true, 0, 0))
                 .toList();
         String role = replica == leader ? "leader" : "follower";
-        return new ReplicaReport(0, replica, role, 5, leader, 9, 9, 0, 7, shard.membersIndex(), members, null, progress);
+        return new ReplicaReport(
+                0, replica, role, 5, leader, 9, 9, 0, 7, shard.membersIndex(), members, null, progress);
     }
 }

@@ -85,7 +85,8 @@ final class ModelSet {
             }
         }
         if (pods.size() == replicas
-                && pods.values().stream().allMatch(pod -> pod.isReady() && pod.revision().equals(update))) {
+                && pods.values().stream()
+                        .allMatch(pod -> pod.isReady() && pod.revision().equals(update))) {
             current = update;
         }
     }

@@ -26,8 +26,8 @@ class CoordinatorStopTest {
         CoordinatorsSeen silent = new CoordinatorsSeen("coordinator-0", THREE, List.of("coordinator-1"), Map.of());
         assertThat(ask(silent, "coordinator-0")).containsExactly("coordinator-1 does not respond");
         assertThat(ask(silent, "coordinator-1")).isEmpty();
-        CoordinatorsSeen behind =
-                new CoordinatorsSeen("coordinator-0", THREE, List.of(), Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)));
+        CoordinatorsSeen behind = new CoordinatorsSeen(
+                "coordinator-0", THREE, List.of(), Map.of("coordinator-2", VoterHealth.HEALTHY.withLag(5_001)));
         assertThat(ask(behind, "coordinator-1")).containsExactly("coordinator-2 is 5001 entries behind");
     }
 

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.MemberProgress;
+import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.membership.Observed;
@@ -123,7 +123,8 @@ final class Scene {
     }
 
     private ReplicaReport report(ShardRecord shard, ReplicaRecord replica) {
-        long leader = leaderless.contains(shard.shard()) || cutOff.contains(replica.store().name())
+        long leader = leaderless.contains(shard.shard())
+                        || cutOff.contains(replica.store().name())
                 ? 0
                 : shard.replicas().getFirst().replica();
         long applied = 100_000 - lagEntries.getOrDefault(replica.store().name(), 0L);

@@ -57,7 +57,9 @@ class SummariesTest {
         event(EventKinds.STORE_STOPPED, "store-2");
         assertThat(summary(0))
                 .isEqualTo(new ClusterSummary(
-                        "Rolling out 1.2.0: 0 of 3 stores. store-2 is restarting. Another failure loses the quorum.", true, 0));
+                        "Rolling out 1.2.0: 0 of 3 stores. store-2 is restarting. Another failure loses the quorum.",
+                        true,
+                        0));
 
         start("store-2", "1.2.0");
         assertThat(summary(0).progressing()).isTrue();
@@ -67,7 +69,9 @@ class SummariesTest {
         beat("store-2", "ready");
         assertThat(summary(0))
                 .isEqualTo(new ClusterSummary(
-                        "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. Tolerates one store failure.", false, 1));
+                        "Rolling out 1.2.0: 1 of 3 stores, paused at partition 2. Tolerates one store failure.",
+                        false,
+                        1));
 
         target = new RolloutTarget(8, "1.1.0", 3, 0, 2, false);
         beat("store-1", "ready");
@@ -98,7 +102,8 @@ class SummariesTest {
 
         assertThat(summary(PlannedRestarts.OVERDUE_MS - 1).progressing()).isTrue();
         assertThat(summary(PlannedRestarts.OVERDUE_MS))
-                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. Another failure loses the quorum.", false, 0));
+                .isEqualTo(new ClusterSummary(
+                        "store-2 is overdue after a planned stop. Another failure loses the quorum.", false, 0));
     }
 
     @Test
@@ -107,7 +112,8 @@ class SummariesTest {
 
         assertThat(summary(PlannedRestarts.OVERDUE_MS - 1).progressing()).isTrue();
         assertThat(summary(PlannedRestarts.OVERDUE_MS))
-                .isEqualTo(new ClusterSummary("store-2 is overdue after a planned stop. Another failure loses the quorum.", false, 0));
+                .isEqualTo(new ClusterSummary(
+                        "store-2 is overdue after a planned stop. Another failure loses the quorum.", false, 0));
     }
 
     @Test
@@ -145,7 +151,8 @@ class SummariesTest {
     void aCoordinatorsRestartIsProgressOnlyIfItWasPlanned() {
         journal.append(List.of(new Event(journal.newestId() + 1, WALL, EventKinds.COORDINATOR_STOPPING, "c-1", "")));
         coordinators = List.of(new CoordinatorInfo("c-1", "", false, false, "", 1, "down", Phase.PLANNED_STOP));
-        assertThat(summary(0)).isEqualTo(new ClusterSummary("c-1 is restarting. Tolerates one store failure.", true, 1));
+        assertThat(summary(0))
+                .isEqualTo(new ClusterSummary("c-1 is restarting. Tolerates one store failure.", true, 1));
 
         coordinators = List.of(new CoordinatorInfo("c-1", "", false, false, "", 1, "down", ""));
         assertThat(summary(0).progressing()).isFalse();

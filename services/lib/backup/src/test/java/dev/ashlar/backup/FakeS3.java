@@ -1,9 +1,7 @@
 package dev.ashlar.backup;
 
-import java.io.FilterOutputStream;
-import java.util.function.Function;
-import java.util.Optional;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -14,9 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -27,7 +27,7 @@ import software.amazon.awssdk.utils.Md5Utils;
  * checksum. It lists two objects a page. S3Test of the acceptance tests uses a real server.
  */
 public final class FakeS3 implements AutoCloseable {
-private static final String MARKER = "x-amz-meta-ashlar-upload";
+    private static final String MARKER = "x-amz-meta-ashlar-upload";
 
     /** A response in place of the right one. */
     @FunctionalInterface
@@ -36,19 +36,21 @@ private static final String MARKER = "x-amz-meta-ashlar-upload";
     }
 
     /** The request takes effect, and its connection is closed after this share of the response's body. */
-public record Cut(double share) implements Fault {
-@Override
-public void respond(HttpExchange exchange) {
-exchange.setStreams(null, new FilterOutputStream(exchange.getResponseBody()) {
-@Override
-public void write(byte[] bytes, int offset, int length) throws IOException {
-out.write(bytes, offset, (int) (length * share));
-out.flush();
-throw new IOException("cut");
-}});
-}}
+    public record Cut(double share) implements Fault {
+        @Override
+        public void respond(HttpExchange exchange) {
+            exchange.setStreams(null, new FilterOutputStream(exchange.getResponseBody()) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    out.write(bytes, offset, (int) (length * share));
+                    out.flush();
+                    throw new IOException("cut");
+                }
+            });
+        }
+    }
 
-public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+    public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
     /** The parts of uploads that are neither complete nor aborted. */
     public final Map<String, Map<Integer, byte[]>> uploads = new ConcurrentHashMap<>();
     /** The next fault of an operation: list, put, create, part, complete, header, get or rest. Each happens once. */
@@ -56,10 +58,10 @@ public final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>(
 
     public final List<String> authorizations = new CopyOnWriteArrayList<>();
     /** Chooses a fault for each request that has none in {@link #faults}, by its operation. */
-public volatile Function<String, Optional<Fault>> chaos = _ -> Optional.empty();
+    public volatile Function<String, Optional<Fault>> chaos = _ -> Optional.empty();
 
-private final Map<String, String> markers = new ConcurrentHashMap<>();
-private final HttpServer server;
+    private final Map<String, String> markers = new ConcurrentHashMap<>();
+    private final HttpServer server;
 
     public FakeS3() {
         System.setProperty("aws.disableEc2Metadata", "true");
@@ -107,27 +109,39 @@ private final HttpServer server;
         String key = exchange.getRequestURI().getPath().replaceFirst("^/bucket/?", "");
         Map<String, String> query = query(exchange);
         String range = exchange.getRequestHeaders().getFirst("Range");
-String operation =
+        String operation =
                 switch (exchange.getRequestMethod()) {
                     case "POST" -> query.containsKey("uploads") ? "create" : "complete";
                     case "PUT" -> query.containsKey("partNumber") ? "part" : "put";
                     case "DELETE" -> query.containsKey("uploadId") ? "abort" : "delete";
                     case "HEAD" -> "head";
-                    default ->
-                        key.isEmpty() ? "list" : range == null ? "get" : range.endsWith("-") ? "rest" : "header";
+                    default -> key.isEmpty() ? "list" : range == null ? "get" : range.endsWith("-") ? "rest" : "header";
                 };
-        Fault fault = Optional.ofNullable(faults.remove(operation)).or(() -> chaos.apply(operation)).orElse(null);
+        Fault fault = Optional.ofNullable(faults.remove(operation))
+                .or(() -> chaos.apply(operation))
+                .orElse(null);
         if (fault != null) {
             fault.respond(exchange);
-if (!(fault instanceof Cut)) { return; }
-}
-if (query.containsKey("uploadId") && !uploads.containsKey(key)) { error(404, "NoSuchUpload").respond(exchange); return; }
-if (objects.containsKey(key)) { exchange.getResponseHeaders().set("ETag", Integer.toString(Arrays.hashCode(objects.get(key)))); }
-else if (List.of("get", "rest").contains(operation)) { error(404, "NoSuchKey").respond(exchange); return; }
+            if (!(fault instanceof Cut)) {
+                return;
+            }
+        }
+        if (query.containsKey("uploadId") && !uploads.containsKey(key)) {
+            error(404, "NoSuchUpload").respond(exchange);
+            return;
+        }
+        if (objects.containsKey(key)) {
+            exchange.getResponseHeaders().set("ETag", Integer.toString(Arrays.hashCode(objects.get(key))));
+        } else if (List.of("get", "rest").contains(operation)) {
+            error(404, "NoSuchKey").respond(exchange);
+            return;
+        }
         switch (operation) {
             case "list" -> list(exchange, query);
             case "create" -> {
-markers.put("upload " + key, String.valueOf(exchange.getRequestHeaders().getFirst(MARKER)));
+                markers.put(
+                        "upload " + key,
+                        String.valueOf(exchange.getRequestHeaders().getFirst(MARKER)));
                 uploads.put(key, new ConcurrentSkipListMap<>());
                 send(
                         exchange,
@@ -143,20 +157,24 @@ markers.put("upload " + key, String.valueOf(exchange.getRequestHeaders().getFirs
                 ByteArrayOutputStream whole = new ByteArrayOutputStream();
                 uploads.remove(key).values().forEach(whole::writeBytes);
                 objects.put(key, whole.toByteArray());
-markers.put(key, markers.get("upload " + key));
+                markers.put(key, markers.get("upload " + key));
                 send(exchange, 200, "<CompleteMultipartUploadResult/>");
             }
             case "abort", "delete" -> {
                 (operation.equals("abort") ? uploads : objects).remove(key);
                 send(exchange, 204, "");
             }
-            case "head" -> { exchange.getResponseHeaders().set(MARKER, markers.getOrDefault(key, "none")); send(exchange, objects.containsKey(key) ? 200 : 404, ""); }
-case "rest" -> {
-byte[] object = objects.get(key);
-int from = Integer.parseInt(range.replaceAll("\\D", ""));
-exchange.getResponseHeaders().set("Content-Range", "bytes " + from + "-" + (object.length - 1) + "/" + object.length);
-send(exchange, 206, Arrays.copyOfRange(object, from, object.length));
-}
+            case "head" -> {
+                exchange.getResponseHeaders().set(MARKER, markers.getOrDefault(key, "none"));
+                send(exchange, objects.containsKey(key) ? 200 : 404, "");
+            }
+            case "rest" -> {
+                byte[] object = objects.get(key);
+                int from = Integer.parseInt(range.replaceAll("\\D", ""));
+                exchange.getResponseHeaders()
+                        .set("Content-Range", "bytes " + from + "-" + (object.length - 1) + "/" + object.length);
+                send(exchange, 206, Arrays.copyOfRange(object, from, object.length));
+            }
             case "header" ->
                 send(exchange, 206, Arrays.copyOf(objects.get(key), Math.min(1024, objects.get(key).length)));
             default -> send(exchange, 200, objects.get(key));
@@ -211,7 +229,9 @@ send(exchange, 206, Arrays.copyOfRange(object, from, object.length));
 
     private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
-        if (body.length > 0) { exchange.getResponseBody().write(body); }
+        if (body.length > 0) {
+            exchange.getResponseBody().write(body);
+        }
         exchange.close();
     }
 }

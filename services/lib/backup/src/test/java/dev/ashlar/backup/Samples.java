@@ -55,13 +55,15 @@ public final class Samples {
 
     /** A backup whose first shard has all items. */
     public static byte[] backup(long createdMs, int shards, BackupItem... items) throws IOException {
-return backup(new BackupHeader("c-1", createdMs, "0", shards), items); }
+        return backup(new BackupHeader("c-1", createdMs, "0", shards), items);
+    }
 
-/** A backup that lacks the keyspace {@code team-a}. */
-public static byte[] partialBackup(long createdMs, BackupItem... items) throws IOException {
-return backup(new BackupHeader("c-1", createdMs, "0 without team-a", 1), items); }
+    /** A backup that lacks the keyspace {@code team-a}. */
+    public static byte[] partialBackup(long createdMs, BackupItem... items) throws IOException {
+        return backup(new BackupHeader("c-1", createdMs, "0 without team-a", 1), items);
+    }
 
-private static byte[] backup(BackupHeader header, BackupItem... items) throws IOException {
+    private static byte[] backup(BackupHeader header, BackupItem... items) throws IOException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(out, header);
         for (int i = 0; i < header.shards(); i++) {

@@ -17,7 +17,12 @@ import dev.ashlar.common.cluster.Alarms;
  *     the leadership of every group whose other voters are much faster
  */
 public record Pulse(
-        long silenceMs, long slowTurns, long longestTurnMs, long longestSyncMs, boolean diskSlow, boolean diskDegraded) {
+        long silenceMs,
+        long slowTurns,
+        long longestTurnMs,
+        long longestSyncMs,
+        boolean diskSlow,
+        boolean diskDegraded) {
     /** Longer than any pause of a working disk or of a machine that still serves requests. */
     private static final long SILENCE_MS_MAX = 60_000;
 

@@ -51,8 +51,12 @@ final class ArchiveCommand {
             } else {
                 Path output = arguments.output().orElseThrow();
                 BackupOutput.checkAbsent(output);
-                recover(archive, target(archive, output), output.toAbsolutePath().getParent(), Duration.ofSeconds(1));
-verify(output, Progress.onTerminal(err, "verify"))
+                recover(
+                        archive,
+                        target(archive, output),
+                        output.toAbsolutePath().getParent(),
+                        Duration.ofSeconds(1));
+                verify(output, Progress.onTerminal(err, "verify"))
                         .shortcoming()
                         .ifPresent(what -> err.println("warning: the backup " + what));
             }
@@ -71,7 +75,7 @@ verify(output, Progress.onTerminal(err, "verify"))
                 }
             }
             recover(archive, target, Path.of(System.getProperty("java.io.tmpdir")), Duration.ofSeconds(10));
-}
+        }
         Optional<String> shortcoming =
                 verify(output, Progress.inLog(err, "verify")).shortcoming();
         if (shortcoming.isPresent()) {
@@ -82,10 +86,13 @@ verify(output, Progress.onTerminal(err, "verify"))
     }
 
     private void recover(Archive archive, RecoveryTarget target, Path work, Duration progressEvery) throws IOException {
-target.recover(from -> new ArchiveRecovery(archive, from, arguments.excluded(), err::println, progressEvery).run(arguments.output().orElseThrow(), work), warning -> err.println("warning: " + warning));
-}
+        target.recover(
+                from -> new ArchiveRecovery(archive, from, arguments.excluded(), err::println, progressEvery)
+                        .run(arguments.output().orElseThrow(), work),
+                warning -> err.println("warning: " + warning));
+    }
 
-private RecoveryTarget target(Archive archive, Path output) throws IOException {
+    private RecoveryTarget target(Archive archive, Path output) throws IOException {
         if (!Files.isDirectory(output.toAbsolutePath().getParent())) {
             throw new ArchiveException("the directory of " + output + " does not exist");
         }
@@ -96,7 +103,8 @@ private RecoveryTarget target(Archive archive, Path output) throws IOException {
         Contents contents = Contents.verify(output, progress);
         err.println(output + ": verified; the state of "
                 + Times.text(contents.header().createdMs()) + ", with "
-                + contents.allKeys() + " keys" + contents.omission().map(what -> "; it " + what).orElse(""));
+                + contents.allKeys() + " keys"
+                + contents.omission().map(what -> "; it " + what).orElse(""));
         return contents;
     }
 }

@@ -66,7 +66,7 @@ final class ArchiveReads {
             throw LeaderWait.noLeader(replica.shard(), "this store has lost the leadership");
         }
         // A partly restored cluster has nothing to recover. A partly restored keyspace must not stop the marks.
-try (KvView view = replica.kv().view()) {
+        try (KvView view = replica.kv().view()) {
             ShardExport.checkThatClusterIsNotRestored(view);
         }
         long checksum = check.index() == 0 ? 0 : HexFormat.fromHexDigitsToLong(check.checksum());

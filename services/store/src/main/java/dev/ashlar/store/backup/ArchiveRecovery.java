@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import dev.ashlar.backup.archive.RecoveryTarget;
 import dev.ashlar.backup.archive.Times;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.state.RocksResources;
@@ -47,16 +47,21 @@ final class ArchiveRecovery {
 
     private final Archive archive;
     private final RecoveryTarget target;
-private final ExcludedKeyspaces excluded;
+    private final ExcludedKeyspaces excluded;
     private final Consumer<String> out;
     private final long progressNanos;
     private long printedNanos = System.nanoTime();
 
     /** @param progressEvery interval of the lines of progress during a long step */
-    ArchiveRecovery(Archive archive, RecoveryTarget target, ExcludedKeyspaces excluded, Consumer<String> out, Duration progressEvery) {
+    ArchiveRecovery(
+            Archive archive,
+            RecoveryTarget target,
+            ExcludedKeyspaces excluded,
+            Consumer<String> out,
+            Duration progressEvery) {
         this.archive = archive;
         this.target = target;
-this.excluded = excluded;
+        this.excluded = excluded;
         this.out = out;
         this.progressNanos = progressEvery.toNanos();
     }
@@ -77,9 +82,10 @@ this.excluded = excluded;
         List<Archive.Digest> digests = archive.read(base);
         out.accept("timeline " + base.chain().timelineName() + ": the base of " + Times.text(base.usableMs()) + " and "
                 + logs.size() + " log objects");
-        try (ScratchDirectory scratch = new ScratchDirectory(work);RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
-            BackupHeader header =
-                    new BackupHeader(base.chain().clusterId(), cut.answeredMs(), excluded.after(RecoverCommand.WORD), base.shards());
+        try (ScratchDirectory scratch = new ScratchDirectory(work);
+                RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
+            BackupHeader header = new BackupHeader(
+                    base.chain().clusterId(), cut.answeredMs(), excluded.after(RecoverCommand.WORD), base.shards());
             var unused = BackupOutput.write(output, header, backup -> {
                 for (int first = 0; first < base.shards(); first += SHARDS_AT_ONCE) {
                     SortedMap<Integer, ShardReplay> shards = new TreeMap<>();
@@ -106,8 +112,7 @@ this.excluded = excluded;
                     FileTree.delete(directory);
                 }
             });
-
-        } 
+        }
     }
 
     /** The state machine skips a command that it does not know, so it must not get the entries of a newer version. */

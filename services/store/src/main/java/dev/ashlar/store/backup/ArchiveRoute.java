@@ -1,11 +1,10 @@
 package dev.ashlar.store.backup;
 
-import java.util.List;
-import dev.ashlar.common.cluster.ArchiveWarning;
-import java.util.Objects;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -26,6 +25,7 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.ArchiveWarning;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
@@ -160,13 +160,16 @@ public class ArchiveRoute {
 
     private void report(RoutingContext routing, QueryString query) {
         String warnings = Objects.requireNonNullElse(routing.request().getHeader(ArchiveWarning.HEADER), "");
-report.set(new ArchiveStatus(
+        report.set(new ArchiveStatus(
                 true,
                 query.number("from", 0, NUMBER_MAX, 0),
                 query.number("to", 0, NUMBER_MAX, 0),
-                query.number("gaps", 0, Integer.MAX_VALUE, 0), List.of(warnings.split(",", -1))));
+                query.number("gaps", 0, Integer.MAX_VALUE, 0),
+                List.of(warnings.split(",", -1))));
         ProblemAnswer.discardBody(routing.vertx(), routing.request());
-        routing.response().putHeader(ArchiveWarning.CLOCK_HEADER, Long.toString(System.currentTimeMillis())).end();
+        routing.response()
+                .putHeader(ArchiveWarning.CLOCK_HEADER, Long.toString(System.currentTimeMillis()))
+                .end();
     }
 
     private void mark(RoutingContext routing, QueryString query) {

@@ -33,7 +33,7 @@ final class BackupOutput {
 
     static List<ShardSummary> write(Path output, BackupHeader header, Shards shards) throws IOException {
         Path part = Download.part(output);
-part.toFile().deleteOnExit(); // for Ctrl-C
+        part.toFile().deleteOnExit(); // for Ctrl-C
         try {
             List<ShardSummary> summaries;
             try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(part), 1 << 20)) {

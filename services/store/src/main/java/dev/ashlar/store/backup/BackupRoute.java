@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.OutputStream;
 import jakarta.annotation.PreDestroy;
@@ -21,6 +20,7 @@ import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -97,10 +97,10 @@ public class BackupRoute {
     private void checked(RoutingContext routing, StreamedResponses responses, Body body) {
         HttpServerRequest request = routing.request();
         boolean compact;
-ExcludedKeyspaces excluded;
+        ExcludedKeyspaces excluded;
         try {
             compact = QueryString.findFlag(request.query(), "compact");
-excluded = ExcludedKeyspaces.parse(QueryString.find(request.query(), ExcludedKeyspaces.PARAMETER));
+            excluded = ExcludedKeyspaces.parse(QueryString.find(request.query(), ExcludedKeyspaces.PARAMETER));
         } catch (ApiException invalid) {
             ProblemAnswer.send(request, invalid);
             return;
@@ -133,8 +133,8 @@ excluded = ExcludedKeyspaces.parse(QueryString.find(request.query(), ExcludedKey
     }
 
     private void backup(OutputStream out, boolean compact, ExcludedKeyspaces excluded, Actor actor) throws IOException {
-        BackupHeader header =
-                new BackupHeader(map.state().clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
+        BackupHeader header = new BackupHeader(
+                map.state().clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
         BackupWriter backup = new BackupWriter(out, header);
         long startNanos = System.nanoTime();
         for (int shard = 0; shard < header.shards(); shard++) {
@@ -142,14 +142,17 @@ excluded = ExcludedKeyspaces.parse(QueryString.find(request.query(), ExcludedKey
         }
         long items = backup.finish().stream().mapToLong(ShardSummary::items).sum();
         // The alerts and the dashboard take the last backup_sent for the newest complete backup.
-audit.event(excluded.isEmpty() ? "backup_sent" : "partial_backup_sent",
+        audit.event(
+                excluded.isEmpty() ? "backup_sent" : "partial_backup_sent",
                 actor,
                 "a backup of " + header.shards() + (header.shards() == 1 ? " shard" : " shards") + " and " + items
                         + (items == 1 ? " key" : " keys") + " was sent in "
-                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms" + (excluded.isEmpty() ? "" : ", without " + excluded.words()));
+                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms"
+                        + (excluded.isEmpty() ? "" : ", without " + excluded.words()));
     }
 
-    private void section(String text, boolean compact, ExcludedKeyspaces excluded, OutputStream out) throws IOException {
+    private void section(String text, boolean compact, ExcludedKeyspaces excluded, OutputStream out)
+            throws IOException {
         var unused = sections.writeLed(shard(text, map), compact, excluded, out);
     }
 

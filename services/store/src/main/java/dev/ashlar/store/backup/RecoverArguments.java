@@ -1,12 +1,13 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 
 /**
  * The arguments of {@link RecoverCommand}.
@@ -18,7 +19,8 @@ record RecoverArguments(
         List<String> sources,
         boolean lists,
         Optional<String> at,
-        Optional<String> timeline, ExcludedKeyspaces excluded,
+        Optional<String> timeline,
+        ExcludedKeyspaces excluded,
         boolean isJob,
         Optional<Path> output) {
     static final String USAGE = """
@@ -28,8 +30,15 @@ record RecoverArguments(
 
     /** Parses the arguments after the word {@code recover}; empty unless they have one of the forms of {@link #USAGE}. */
     static Optional<RecoverArguments> parse(List<String> arguments) {
-        Map<String, List<String>> values =
-                Map.of("--from", new ArrayList<>(), "--at", new ArrayList<>(), "--timeline", new ArrayList<>(), ExcludedKeyspaces.OPTION, new ArrayList<>());
+        Map<String, List<String>> values = Map.of(
+                "--from",
+                new ArrayList<>(),
+                "--at",
+                new ArrayList<>(),
+                "--timeline",
+                new ArrayList<>(),
+                ExcludedKeyspaces.OPTION,
+                new ArrayList<>());
         List<String> rest = new ArrayList<>();
         for (Iterator<String> next = arguments.iterator(); next.hasNext(); ) {
             String argument = next.next();
@@ -51,7 +60,8 @@ record RecoverArguments(
                         values.get("--from"),
                         lists,
                         values.get("--at").stream().findFirst(),
-                        values.get("--timeline").stream().findFirst(), ExcludedKeyspaces.parse(String.join(",", values.get(ExcludedKeyspaces.OPTION))),
+                        values.get("--timeline").stream().findFirst(),
+                        ExcludedKeyspaces.parse(String.join(",", values.get(ExcludedKeyspaces.OPTION))),
                         isJob,
                         rest.stream().findFirst().map(Path::of)))
                 .filter(RecoverArguments::isValid);
@@ -67,6 +77,9 @@ record RecoverArguments(
         if (!isOfArchive()) {
             return !lists && !hasTarget && output.isPresent();
         }
-        return sources.size() <= 1 && (lists ? !hasTarget && output.isEmpty() && excluded.isEmpty() : at.isPresent() && output.isPresent());
+        return sources.size() <= 1
+                && (lists
+                        ? !hasTarget && output.isEmpty() && excluded.isEmpty()
+                        : at.isPresent() && output.isPresent());
     }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -16,6 +15,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import dev.ashlar.backup.archive.ArchiveException;
 import dev.ashlar.backup.s3.Bucket;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.common.error.ApiException;
@@ -51,10 +51,13 @@ public final class RecoverCommand {
      */
     public static int run(String[] words, Map<String, String> environment, PrintStream out, PrintStream err) {
         Optional<RecoverArguments> parsed;
-try { parsed = RecoverArguments.parse(List.of(words).subList(1, words.length)); } catch (ApiException invalid) {
-err.println("recover: " + invalid.getMessage());
-return USAGE; }
-if (parsed.isEmpty()) {
+        try {
+            parsed = RecoverArguments.parse(List.of(words).subList(1, words.length));
+        } catch (ApiException invalid) {
+            err.println("recover: " + invalid.getMessage());
+            return USAGE;
+        }
+        if (parsed.isEmpty()) {
             err.println(RecoverArguments.USAGE);
             return USAGE;
         }
@@ -65,7 +68,8 @@ if (parsed.isEmpty()) {
             } else {
                 fromDisks(
                         arguments.sources().stream().map(Path::of).toList(),
-                        arguments.output().orElseThrow(), arguments.excluded(),
+                        arguments.output().orElseThrow(),
+                        arguments.excluded(),
                         err);
             }
             return 0;
@@ -78,10 +82,12 @@ if (parsed.isEmpty()) {
         }
     }
 
-    private static void fromDisks(List<Path> disks, Path output, ExcludedKeyspaces excluded, PrintStream err) throws IOException {
+    private static void fromDisks(List<Path> disks, Path output, ExcludedKeyspaces excluded, PrintStream err)
+            throws IOException {
         List<ShardSummary> shards = new Recovery(JSON, WORD, excluded, err::println).run(disks, output);
         err.println(
                 output + ": " + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()
-                        + " shards. Writes that had not reached these disks are missing." + (excluded.isEmpty() ? "" : " The backup lacks " + excluded.words() + "."));
+                        + " shards. Writes that had not reached these disks are missing."
+                        + (excluded.isEmpty() ? "" : " The backup lacks " + excluded.words() + "."));
     }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +15,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.DataDirectory;
-import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.engine.OfflineReplay;
 import dev.ashlar.raft.state.RocksResources;
@@ -48,14 +47,14 @@ public final class Recovery {
 
     private final ObjectMapper json;
     private final String version;
-private final ExcludedKeyspaces excluded;
+    private final ExcludedKeyspaces excluded;
     private final Consumer<String> progress;
 
     /** @param progress told a line for each shard, and what else a person should know */
     public Recovery(ObjectMapper json, String version, ExcludedKeyspaces excluded, Consumer<String> progress) {
         this.json = json;
         this.version = version;
-this.excluded = excluded;
+        this.excluded = excluded;
         this.progress = progress;
     }
 
@@ -71,7 +70,8 @@ this.excluded = excluded;
         Path parent = output.toAbsolutePath().getParent();
         List<DataDirectory> locked = new ArrayList<>();
         List<Disk> opened = new ArrayList<>();
-        try (ScratchDirectory scratch = new ScratchDirectory(parent); RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
+        try (ScratchDirectory scratch = new ScratchDirectory(parent);
+                RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
             try {
                 for (int i = 0; i < disks.size(); i++) {
                     opened.add(open(disks.get(i), scratch.resolve("disk-" + i), locked));
@@ -83,7 +83,7 @@ this.excluded = excluded;
                 }
                 locked.forEach(DataDirectory::close);
             }
-        } 
+        }
     }
 
     private Disk open(Path directory, Path copy, List<DataDirectory> locked) throws IOException {
@@ -118,7 +118,8 @@ this.excluded = excluded;
             throw new IOException("shards " + missing + " of " + map.shards()
                     + " are on none of these disks: name further disks with --from; nothing was written");
         }
-        BackupHeader header = new BackupHeader(map.clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
+        BackupHeader header =
+                new BackupHeader(map.clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
         return BackupOutput.write(output, header, backup -> {
             for (int shard = 0; shard < map.shards(); shard++) {
                 shard(shard, found.get(shard), resources, backup);
@@ -174,8 +175,8 @@ this.excluded = excluded;
                                 + machine.appliedIndex() + ", but its log says that it went to " + furthest.index());
             }
             try (KvView view = machine.reader().view()) {
-                ShardSummary summary =
-                        backup.shard(out -> ShardExport.write(view, shard, new ShardExport.Form(false, true, excluded), out));
+                ShardSummary summary = backup.shard(
+                        out -> ShardExport.write(view, shard, new ShardExport.Form(false, true, excluded), out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")

@@ -1,9 +1,11 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.disk.FileTree;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+import dev.ashlar.common.disk.FileTree;
+
 /** The temporary directory of a recovery. It has a copy of all data, so SIGINT and SIGTERM delete it too. */
 final class ScratchDirectory implements AutoCloseable {
     private final Path path;
@@ -14,7 +16,9 @@ final class ScratchDirectory implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    Path resolve(String name) { return path.resolve(name); }
+    Path resolve(String name) {
+        return path.resolve(name);
+    }
 
     private synchronized void deleteAtExit() {
         try {

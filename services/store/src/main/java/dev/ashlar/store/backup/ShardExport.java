@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import com.google.protobuf.ByteString;
 
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSection;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
@@ -39,21 +39,25 @@ public final class ShardExport {
      *     out while they have written nothing, so that the backup fits any number of shards
      */
     public record Form(boolean compact, boolean servesEtcd, ExcludedKeyspaces excluded) {
-/** The form of a complete backup. */
-public Form(boolean compact, boolean servesEtcd) { this(compact, servesEtcd, ExcludedKeyspaces.NONE); }
-}
+        /** The form of a complete backup. */
+        public Form(boolean compact, boolean servesEtcd) {
+            this(compact, servesEtcd, ExcludedKeyspaces.NONE);
+        }
+    }
 
     /** Writes the section of a shard. */
     public static ShardSummary write(KvView view, int shard, Form form, OutputStream out) throws IOException {
         KeyspaceList keyspaces = view.keyspaces();
         checkThatClusterIsNotRestored(view);
-checkThatNoKeyspaceIsRestored(view, keyspaces, form.excluded());
+        checkThatNoKeyspaceIsRestored(view, keyspaces, form.excluded());
         ShardSection section = ShardSection.begin(out, shard, view.revision());
         List<KeyspaceEntry> entries = new ArrayList<>();
         Optional<KeyspaceEntry> shared = Optional.empty();
         for (KeyspaceEntry entry : keyspaces.getKeyspacesList()) {
             boolean isDefault = entry.getNumber() == Keyspaces.DEFAULT;
-            if (isLeftOut(view, entry) || form.excluded().names().contains(entry.getName()) || (isDefault && !form.servesEtcd() && isUnused(view, entry))) {
+            if (isLeftOut(view, entry)
+                    || form.excluded().names().contains(entry.getName())
+                    || (isDefault && !form.servesEtcd() && isUnused(view, entry))) {
                 continue;
             }
             if (isDefault && form.compact() && view.isJoined(Keyspaces.DEFAULT)) {
@@ -216,34 +220,48 @@ checkThatNoKeyspaceIsRestored(view, keyspaces, form.excluded());
     }
 
     /** Fails during the restore of a whole cluster, which closes {@code default} first and opens it last. */
-static void checkThatClusterIsNotRestored(KvView view) throws IOException {
-    if (view.isClosed()) { throw partlyRestored(); }
-    for (KeyspaceEntry keyspace : view.keyspaces().getKeyspacesList()) {
-        if (keyspace.getNumber() == Keyspaces.DEFAULT && isPartlyRestored(view, keyspace)) { throw partlyRestored(); }
+    static void checkThatClusterIsNotRestored(KvView view) throws IOException {
+        if (view.isClosed()) {
+            throw partlyRestored();
+        }
+        for (KeyspaceEntry keyspace : view.keyspaces().getKeyspacesList()) {
+            if (keyspace.getNumber() == Keyspaces.DEFAULT && isPartlyRestored(view, keyspace)) {
+                throw partlyRestored();
+            }
+        }
     }
-}
 
-private static void checkThatNoKeyspaceIsRestored(KvView view, KeyspaceList keyspaces, ExcludedKeyspaces excluded) throws IOException {
-    List<String> names = new ArrayList<>();
-    for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
-        if (isPartlyRestored(view, keyspace)) { names.add(keyspace.getName()); }
+    private static void checkThatNoKeyspaceIsRestored(KvView view, KeyspaceList keyspaces, ExcludedKeyspaces excluded)
+            throws IOException {
+        List<String> names = new ArrayList<>();
+        for (KeyspaceEntry keyspace : keyspaces.getKeyspacesList()) {
+            if (isPartlyRestored(view, keyspace)) {
+                names.add(keyspace.getName());
+            }
+        }
+        if (!excluded.names().containsAll(names)) {
+            ExcludedKeyspaces needed = new ExcludedKeyspaces(
+                    names.stream().limit(ExcludedKeyspaces.NAMES_MAX).toList());
+            throw new ApiException(
+                    ErrorCode.CONFLICT,
+                    "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. In a"
+                            + " running cluster, finish it with `ashlar restore --resume`, or delete the keyspace."
+                            + " To save all other data, add " + ExcludedKeyspaces.OPTION + " " + needed.text());
+        }
     }
-    if (!excluded.names().containsAll(names)) {
-        ExcludedKeyspaces needed = new ExcludedKeyspaces(names.stream().limit(ExcludedKeyspaces.NAMES_MAX).toList());
-        throw new ApiException(ErrorCode.CONFLICT, "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. In a"
-           + " running cluster, finish it with `ashlar restore --resume`, or delete the keyspace."
-           + " To save all other data, add " + ExcludedKeyspaces.OPTION + " " + needed.text());
+
+    private static boolean isPartlyRestored(KvView view, KeyspaceEntry keyspace) throws IOException {
+        try {
+            if (!isLeftOut(view, keyspace)) {
+                view.checkThatNotRestored(keyspace.getNumber());
+            }
+            return false;
+        } catch (EtcdException restoring) {
+            return true;
+        }
     }
-}
 
-private static boolean isPartlyRestored(KvView view, KeyspaceEntry keyspace) throws IOException {
-    try {
-        if (!isLeftOut(view, keyspace)) { view.checkThatNotRestored(keyspace.getNumber()); }
-        return false;
-    } catch (EtcdException restoring) { return true; }
-}
-
-private static ApiException partlyRestored() {
+    private static ApiException partlyRestored() {
         return new ApiException(
                 ErrorCode.CONFLICT,
                 "only a part of a backup is restored here, or a part of an etcd migrated: finish it with"

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import dev.ashlar.backup.archive.EntryRun;
 import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.backup.archive.Position;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.raft.CommittedEntry;
 import dev.ashlar.raft.engine.OfflineReplay;
@@ -112,8 +112,8 @@ final class ShardReplay implements AutoCloseable {
         }
         try (KvView view = state.reader().view()) {
             LongConsumer written = progress.apply("shard " + shard + ": writing the backup");
-            return backup.shard(section ->
-                    ShardExport.write(view, shard, new ShardExport.Form(true, true, excluded), new FilterOutputStream(section) {
+            return backup.shard(section -> ShardExport.write(
+                    view, shard, new ShardExport.Form(true, true, excluded), new FilterOutputStream(section) {
                         @Override
                         public void write(byte[] bytes, int offset, int length) throws IOException {
                             out.write(bytes, offset, length);

@@ -1,8 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -16,14 +13,17 @@ import jakarta.inject.Singleton;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.json.JsonObject;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -56,7 +56,7 @@ public class ShardSections {
     private static final long ANSWER_TIMEOUT_MS = 5_000;
     private static final int CONNECT_TIMEOUT_MS = 2_000;
     private static final int COMPACT_FORMAT_MIN = 4;
-private static final int PROBLEM_BYTES_MAX = 64 << 10;
+    private static final int PROBLEM_BYTES_MAX = 64 << 10;
 
     private final Vertx vertx;
     private final Replicas replicas;
@@ -162,11 +162,15 @@ private static final int PROBLEM_BYTES_MAX = 64 << 10;
         RemoteSection section = await(opened, shard);
         if (section.status() != 200) {
             try (section) {
-throw section.status() == ErrorCode.CONFLICT.status()
- ? new ApiException(ErrorCode.CONFLICT, new JsonObject(Buffer.buffer(section.readNBytes(PROBLEM_BYTES_MAX))).getString("detail"))
- : LeaderWait.noLeader(shard, address + " responds with status " + section.status());
-}}
-return section;
+                throw section.status() == ErrorCode.CONFLICT.status()
+                        ? new ApiException(
+                                ErrorCode.CONFLICT,
+                                new JsonObject(Buffer.buffer(section.readNBytes(PROBLEM_BYTES_MAX)))
+                                        .getString("detail"))
+                        : LeaderWait.noLeader(shard, address + " responds with status " + section.status());
+            }
+        }
+        return section;
     }
 
     private static <T> T await(CompletableFuture<T> future, int shard) throws IOException {

@@ -1,9 +1,5 @@
 package dev.ashlar.store.forward;
 
-import dev.ashlar.common.Limits;
-import dev.ashlar.store.forward.Protocol.Effect;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +7,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import org.jboss.logging.Logger;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.store.forward.Protocol.Effect;
 
 /**
  * Requests of one client for one shard, from their first attempt to their results: the retry loop of the store.

@@ -1,6 +1,5 @@
 package dev.ashlar.store.lifecycle;
 
-import dev.ashlar.store.membership.CutOffShards;
 import java.util.ArrayList;
 import java.util.List;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -12,6 +11,7 @@ import org.eclipse.microprofile.health.Readiness;
 
 import dev.ashlar.store.http.ConnectionDrain;
 import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.CutOffShards;
 import dev.ashlar.store.membership.Membership;
 import dev.ashlar.store.membership.ReadyState;
 import dev.ashlar.store.replica.Replicas;

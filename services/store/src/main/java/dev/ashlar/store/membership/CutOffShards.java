@@ -1,16 +1,18 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.store.replica.Replica;
-import dev.ashlar.store.replica.Replicas;
-import io.quarkus.runtime.Startup;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.quarkus.runtime.Startup;
+
+import dev.ashlar.store.replica.Replica;
+import dev.ashlar.store.replica.Replicas;
 
 /**
  * The shards whose leader this store has lost, although the coordinators still report one. Their clients are better off at

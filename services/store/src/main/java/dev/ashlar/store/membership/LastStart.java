@@ -1,16 +1,15 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.common.disk.DurableFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalLong;
+
+import dev.ashlar.common.disk.DurableFile;
 
 /**
  * The file {@code incarnation} in the data directory: the number that a coordinator assigned to the last process on

@@ -116,7 +116,8 @@ final class OwnStatefulSet {
     }
 
     /** Roles of earlier manifests do not permit the question: the answer is no then. */
-    private boolean isNamespaceBeingDeleted(KubernetesApi api, String namespace) throws IOException, InterruptedException {
+    private boolean isNamespaceBeingDeleted(KubernetesApi api, String namespace)
+            throws IOException, InterruptedException {
         HttpAnswer answer = api.get("/api/v1/namespaces/" + namespace);
         return answer.status() == OK
                 && isBeingDeleted(json.readTree(answer.body().getBytes()));

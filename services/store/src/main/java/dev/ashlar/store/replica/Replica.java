@@ -1,6 +1,5 @@
 package dev.ashlar.store.replica;
 
-import dev.ashlar.raft.Command;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import dev.ashlar.raft.Command;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.raft.ReplicatedGroup;
@@ -37,7 +37,8 @@ public record Replica(int shard, Member local, ReplicatedGroup group, KvReader k
 
     /** Whether the replica serves nothing: it was removed from its group, or cannot apply its entries. */
     public boolean stopped() {
-        return group.status().role() == GroupStatus.Role.STOPPED || !group.fault().isEmpty();
+        return group.status().role() == GroupStatus.Role.STOPPED
+                || !group.fault().isEmpty();
     }
 
     /** Whether the replica is a voter by the newest membership that it knows. */

@@ -262,8 +262,7 @@ public class Replicas {
             }
         }
         if (!unopened(Why::isTransient).isEmpty()) {
-            reopener = Optional.of(
-                    Thread.ofPlatform().daemon().name("reopen").start(this::retryWaiting));
+            reopener = Optional.of(Thread.ofPlatform().daemon().name("reopen").start(this::retryWaiting));
         }
     }
 

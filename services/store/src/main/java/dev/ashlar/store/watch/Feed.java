@@ -1,6 +1,5 @@
 package dev.ashlar.store.watch;
 
-import dev.ashlar.store.membership.CutOffShards;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +31,7 @@ import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.membership.ClusterMap;
+import dev.ashlar.store.membership.CutOffShards;
 
 /**
  * Feed of the events of all shards, in one sequence that is particular to this store.
@@ -99,7 +99,12 @@ public class Feed {
 
     @Inject
     Feed(ClusterMap map, RowSource source, CutOffShards cutOff, StoreMemory memory) {
-        this(map, source, cutOff::contains, memory.watchUnsentBytesMax(), memory.budget().defaultAccount());
+        this(
+                map,
+                source,
+                cutOff::contains,
+                memory.watchUnsentBytesMax(),
+                memory.budget().defaultAccount());
     }
 
     Feed(ClusterMap map, RowSource source, IntPredicate isCutOff, long unsentBytesMax, Account account) {

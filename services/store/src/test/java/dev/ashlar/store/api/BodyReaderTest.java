@@ -1,17 +1,5 @@
 package dev.ashlar.store.api;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
-import dev.ashlar.access.load.Admission;
-import dev.ashlar.access.load.ConnectionMemory;
-import dev.ashlar.common.admission.ConcurrencyLimits;
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
-import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -24,9 +12,23 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import dev.ashlar.access.load.Admission;
+import dev.ashlar.access.load.ConnectionMemory;
+import dev.ashlar.common.admission.ConcurrencyLimits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Slow bodies on a real socket. The budget never evicts, so no result depends on the speed of the machine. */
 class BodyReaderTest {

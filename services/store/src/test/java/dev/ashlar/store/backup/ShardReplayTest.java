@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -17,6 +16,7 @@ import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.backup.archive.Position;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.RowCache;
@@ -55,7 +55,8 @@ class ShardReplayTest {
                 replay.apply(run);
             }
             var unused = replay.export(
-                    new BackupWriter(OutputStream.nullOutputStream(), new BackupHeader("c", 0, "test", 1)), ExcludedKeyspaces.NONE);
+                    new BackupWriter(OutputStream.nullOutputStream(), new BackupHeader("c", 0, "test", 1)),
+                    ExcludedKeyspaces.NONE);
             return replay.applied() + ", " + replay.evidence();
         }
     }

@@ -252,7 +252,8 @@ class LeaderClientTest {
     @Test
     void writesWithoutRoomAtTheLeaderAreSentAgainEachInItsOwnMessage() {
         fillWindow();
-        List<Future<Result<String>>> results = Stream.of("a", "b", "c").map(store::send).toList();
+        List<Future<Result<String>>> results =
+                Stream.of("a", "b", "c").map(store::send).toList();
         sent.getFirst().succeed();
 
         sent.getLast().respond(List.of("OVERLOADED", OK, "OVERLOADED"));

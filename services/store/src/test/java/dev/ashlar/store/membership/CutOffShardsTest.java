@@ -1,16 +1,18 @@
 package dev.ashlar.store.membership;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 import dev.ashlar.store.replica.PartialGroup;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class CutOffShardsTest {
     private static final Member SELF = new Member("store-0.a", 1);
@@ -108,7 +110,19 @@ class CutOffShardsTest {
                     .filter(node -> !node.isEmpty())
                     .map(node -> new Member(node, 2));
             GroupStatus status = new GroupStatus(
-                    shard, SELF, GroupStatus.Role.FOLLOWER, 1, leader, 0, 0, 0, 0, 0, List.of(SELF), List.of(), Map.of());
+                    shard,
+                    SELF,
+                    GroupStatus.Role.FOLLOWER,
+                    1,
+                    leader,
+                    0,
+                    0,
+                    0,
+                    0,
+                    0,
+                    List.of(SELF),
+                    List.of(),
+                    Map.of());
             return new Replica(shard, SELF, new FixedStatus(status), null, null);
         }
 

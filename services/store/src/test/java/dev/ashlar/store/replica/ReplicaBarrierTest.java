@@ -1,17 +1,19 @@
 package dev.ashlar.store.replica;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.raft.Command;
-import dev.ashlar.raft.GroupStatus;
-import dev.ashlar.raft.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+
 import org.junit.jupiter.api.Test;
+
+import dev.ashlar.raft.Command;
+import dev.ashlar.raft.GroupStatus;
+import dev.ashlar.raft.Member;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class ReplicaBarrierTest {
     @Test

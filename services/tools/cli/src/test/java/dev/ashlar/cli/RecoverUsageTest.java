@@ -1,8 +1,8 @@
 package dev.ashlar.cli;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,13 +25,24 @@ class RecoverUsageTest {
         assertThat(ran.err()).contains(message, "nothing was done");
     }
 
-@ParameterizedTest
-@ValueSource(strings = {"restore f --as b", "restore f --prefix p", "restore f --only-keyspace default", "restore f --only-keyspace a --as default", "restore f --only-keyspace a --as b/c", "backup f --exclude-keyspaces default", "backup f --exclude-keyspaces a,,b", "backup f --verify --exclude-keyspaces a"})
-void aWrongSelectionOfKeyspacesIsRefused(String line) {
-try (FakeStore store = new FakeStore()) {
-Ran ran = Ran.ashlar((line + " -e " + store.url()).split(" ", -1));
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "restore f --as b",
+                "restore f --prefix p",
+                "restore f --only-keyspace default",
+                "restore f --only-keyspace a --as default",
+                "restore f --only-keyspace a --as b/c",
+                "backup f --exclude-keyspaces default",
+                "backup f --exclude-keyspaces a,,b",
+                "backup f --verify --exclude-keyspaces a"
+            })
+    void aWrongSelectionOfKeyspacesIsRefused(String line) {
+        try (FakeStore store = new FakeStore()) {
+            Ran ran = Ran.ashlar((line + " -e " + store.url()).split(" ", -1));
 
-assertThat(ran.exit()).isEqualTo(2);
-assertThat(ran.err()).contains("keyspace");
-}}
+            assertThat(ran.exit()).isEqualTo(2);
+            assertThat(ran.err()).contains("keyspace");
+        }
+    }
 }

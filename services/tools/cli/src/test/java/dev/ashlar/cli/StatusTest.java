@@ -96,14 +96,17 @@ class StatusTest {
     }
 
     @Test
-void theArchiversWarningsFollowItsPeriod() {
-String view = CLUSTER.replace("\"stores\":", "\"archive\":{\"enabled\":true,\"to_ms\":1,\"warnings\":[\"base_failing\",\"newer\"]},\"stores\":");
+    void theArchiversWarningsFollowItsPeriod() {
+        String view = CLUSTER.replace(
+                "\"stores\":",
+                "\"archive\":{\"enabled\":true,\"to_ms\":1,\"warnings\":[\"base_failing\",\"newer\"]},\"stores\":");
 
-try (FakeStore archived = new FakeStore().answers(200, view)) {
-assertThat(Ran.ashlar("status", "-e", archived.url()).out()).contains("s ago); new bases fail");
-}}
+        try (FakeStore archived = new FakeStore().answers(200, view)) {
+            assertThat(Ran.ashlar("status", "-e", archived.url()).out()).contains("s ago); new bases fail");
+        }
+    }
 
-@Test
+    @Test
     void aPersonSeesInColourWhatIsWrong() {
         String plain = Ran.ashlar("status", "-e", store.url()).out();
 

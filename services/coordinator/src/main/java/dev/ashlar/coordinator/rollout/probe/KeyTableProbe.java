@@ -27,7 +27,11 @@ record KeyTableProbe(StoreCalls calls, ObjectMapper json, ProbeTarget reference)
 
     private boolean gets(ProbeTarget store, Version version) throws InterruptedException {
         try {
-            get(store, "/" + URLEncoder.encode(version.key(), StandardCharsets.UTF_8).replace("+", "%20"));
+            get(
+                    store,
+                    "/"
+                            + URLEncoder.encode(version.key(), StandardCharsets.UTF_8)
+                                    .replace("+", "%20"));
             return true;
         } catch (IOException failed) {
             return false;
@@ -47,7 +51,8 @@ record KeyTableProbe(StoreCalls calls, ObjectMapper json, ProbeTarget reference)
         return json.readTree(get(store, "?keys_only=true&limit=1"))
                 .path("items")
                 .valueStream()
-                .map(item -> new Version(item.path("key").asText(), item.path("revision").asLong()))
+                .map(item -> new Version(
+                        item.path("key").asText(), item.path("revision").asLong()))
                 .findFirst();
     }
 

@@ -99,7 +99,8 @@ final class ProbeRound {
 
     private void etcdLeaseAndLock() throws IOException, InterruptedException {
         String all = "\"key\": \"" + base64(key) + "\", \"range_end\": \"" + base64(key + "~") + "\"";
-        long lease = json.readTree(etcd("lease/grant", "\"TTL\": 60")).path("ID").asLong();
+        long lease =
+                json.readTree(etcd("lease/grant", "\"TTL\": 60")).path("ID").asLong();
         String ofLease = "\"ID\": \"" + lease + "\"";
         expect(etcd("lease/keepalive", ofLease), "/result/TTL", "60");
 

@@ -91,7 +91,8 @@ final class StoreCalls {
                 .compose(request -> request.send(body).compose(response -> {
                     if (response.statusCode() != 200) {
                         return response.body()
-                                .compose(text -> Future.<HttpClientRequest>failedFuture(response.statusCode() + " " + text));
+                                .compose(text ->
+                                        Future.<HttpClientRequest>failedFuture(response.statusCode() + " " + text));
                     }
                     RecordParser.newDelimited("\n", response)
                             .maxRecordSize(LINE_BYTES_MAX)
@@ -116,7 +117,8 @@ final class StoreCalls {
 
     private static String body(HttpAnswer response) throws IOException {
         if (response.status() / 100 != 2) {
-            throw new IOException(response.status() + " " + excerpt(response.body().toString()));
+            throw new IOException(
+                    response.status() + " " + excerpt(response.body().toString()));
         }
         return response.body().toString();
     }

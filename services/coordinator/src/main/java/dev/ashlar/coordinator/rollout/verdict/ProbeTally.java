@@ -38,7 +38,8 @@ final class ProbeTally {
         // All pods have passed under an old leader, so an updated leader is to blame for the failure of any pod.
         boolean blamed = canaryLeads
                 || (pod.updated()
-                        && pods.stream().anyMatch(old -> !old.updated() && old.probes().outcome() == Outcome.PASSED));
+                        && pods.stream()
+                                .anyMatch(old -> !old.updated() && old.probes().outcome() == Outcome.PASSED));
         int failed = blamed ? ++blamedRounds : ++unclearRounds;
         if (isWrong(pod) || (failed >= FAILED_ROUNDS_MIN && failed > FAILED_SHARE_MAX * rounds)) {
             verdict = Optional.of(

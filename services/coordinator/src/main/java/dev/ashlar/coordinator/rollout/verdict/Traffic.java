@@ -19,9 +19,8 @@ record Traffic(Requests updated, Requests other, boolean hasOthers, Thresholds l
         if (failsMore || failsOften(updated, KEYS)) {
             return fault(KEYS, Count.FAILED);
         }
-        boolean refuses = isComparable(KEYS)
-                ? exceeds(KEYS, Count.REFUSED, Name.REFUSED_MARGIN)
-                : nearlyAll(KEYS, Count.REFUSED);
+        boolean refuses =
+                isComparable(KEYS) ? exceeds(KEYS, Count.REFUSED, Name.REFUSED_MARGIN) : nearlyAll(KEYS, Count.REFUSED);
         return refuses ? fault(KEYS, Count.REFUSED) : Optional.empty();
     }
 

@@ -38,7 +38,9 @@ record CanaryObservations(String clauses) {
         StringBuilder text = new StringBuilder();
         for (int at = 0; at <= until; at += 10) {
             text.append("sample ").append(at).append('\n');
-            text.append(pod("store-0", false, at)).append(pod("store-1", false, at)).append(pod("store-2", true, at));
+            text.append(pod("store-0", false, at))
+                    .append(pod("store-1", false, at))
+                    .append(pod("store-2", true, at));
         }
         return text.toString();
     }
@@ -63,18 +65,21 @@ record CanaryObservations(String clauses) {
     String pod(String name, boolean isCanary, int at) {
         Map<String, String> values = values(List.of("all", name, isCanary ? "canary" : "others"), at);
         String state = take(values, "state", "ready");
-        int restarts = number(values.remove("restarts"), at / number(values.remove("restarts-every"), Integer.MAX_VALUE));
-        StringBuilder lines = new StringBuilder("pod %s %s %s %d %s %s\n".formatted(
-                name,
-                take(values, "side", isCanary ? "updated" : "other"),
-                state,
-                restarts,
-                take(values, "uid", "first"),
-                take(values, "since", "then")));
+        int restarts =
+                number(values.remove("restarts"), at / number(values.remove("restarts-every"), Integer.MAX_VALUE));
+        StringBuilder lines = new StringBuilder("pod %s %s %s %d %s %s\n"
+                .formatted(
+                        name,
+                        take(values, "side", isCanary ? "updated" : "other"),
+                        state,
+                        restarts,
+                        take(values, "uid", "first"),
+                        take(values, "since", "then")));
         String renamed = take(values, "renames", "nothing");
         List<String> page = page(values, at);
         if (values.remove("scraped") == null && state.equals("ready")) {
-            page.forEach(line -> lines.append("metric %s %s\n".formatted(name, line.replace(renamed, "new" + renamed))));
+            page.forEach(
+                    line -> lines.append("metric %s %s\n".formatted(name, line.replace(renamed, "new" + renamed))));
         }
         assertThat(values).as("unknown names").isEmpty();
         return lines.toString();
@@ -99,17 +104,19 @@ record CanaryObservations(String clauses) {
     }
 
     private static List<String> requests(Map<String, String> values, String method, int at) {
-        String labels = "api=\"%s\",kind=\"%s\",method=\"%s\"".formatted(
-                Character.isUpperCase(method.charAt(0)) ? "etcd" : "http",
-                method.startsWith("Lease") ? "other" : method.toLowerCase(Locale.ROOT),
-                method);
+        String labels = "api=\"%s\",kind=\"%s\",method=\"%s\""
+                .formatted(
+                        Character.isUpperCase(method.charAt(0)) ? "etcd" : "http",
+                        method.startsWith("Lease") ? "other" : method.toLowerCase(Locale.ROOT),
+                        method);
         // The counters have been running since long before the step.
         double intervals = 100_000 + at / 10.0;
         List<String> lines = new ArrayList<>();
         int within = BOUNDS.indexOf(take(values, method + ".within", "0.01"));
         for (String bound : BOUNDS) {
             int each = BOUNDS.indexOf(bound) >= within ? number(values.get(method + ".ok"), 0) : 0;
-            lines.add("ashlar_request_latency_seconds_bucket{%s,le=\"%s\"} %s".formatted(labels, bound, each * intervals));
+            lines.add("ashlar_request_latency_seconds_bucket{%s,le=\"%s\"} %s"
+                    .formatted(labels, bound, each * intervals));
         }
         for (String outcome : OUTCOMES) {
             int each = number(values.remove(method + "." + outcome), 0);

@@ -60,12 +60,14 @@ class SoakTest {
         for (int at = 0; at <= until; at += 10) {
             List<PodSample> pods = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
-                char letter = probes.get(i).charAt(Math.min(at / 10, probes.get(i).length() - 1));
+                char letter =
+                        probes.get(i).charAt(Math.min(at / 10, probes.get(i).length() - 1));
                 pods.add(sample(observations.pod("store-" + i, i == 2, at), letter));
             }
             soak.add(at, pods);
         }
-        return soak.verdict().kind().name().toLowerCase(Locale.ROOT) + " " + soak.verdict().reason();
+        return soak.verdict().kind().name().toLowerCase(Locale.ROOT) + " "
+                + soak.verdict().reason();
     }
 
     private static PodSample sample(String lines, char letter) {

@@ -1,16 +1,16 @@
 package dev.ashlar.backup.archive;
 
-import java.util.stream.IntStream;
-import java.util.HashSet;
-import java.util.Set;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
@@ -130,7 +130,9 @@ public final class Archive implements AutoCloseable {
                 throw failed;
             }
             checkRest(name, in, crc, expected);
-        } catch (ArchiveException damaged) { throw new ArchiveException.OfBase(damaged); }
+        } catch (ArchiveException damaged) {
+            throw new ArchiveException.OfBase(damaged);
+        }
     }
 
     private static void checkRest(ObjectName name, InputStream in, CRC32C crc, Digest expected) throws IOException {
@@ -146,26 +148,37 @@ public final class Archive implements AutoCloseable {
     }
 
     public List<Digest> read(ObjectName.Base name) throws IOException {
-        try { return Envelope.open(name.key(), bytes(name), in -> Envelope.readList(in, Digest::read));
-    } catch (ArchiveException damaged) { throw new ArchiveException.OfBase(damaged); } }
+        try {
+            return Envelope.open(name.key(), bytes(name), in -> Envelope.readList(in, Digest::read));
+        } catch (ArchiveException damaged) {
+            throw new ArchiveException.OfBase(damaged);
+        }
+    }
 
-/** Whether the bucket still has the manifest and all checkpoints of a base. */
-public boolean has(ObjectName.Base base) throws IOException {
-Set<String> missing = new HashSet<>(Set.of(base.key()));
-IntStream.range(0, base.shards()).forEach(shard -> missing.add(base.checkpoint(shard).key()));
-for (String prefix : List.of(base.key(), base.checkpoint(0).folder())) {
-bucket.forEachKey(prefix, "", (key, _) -> { missing.remove(key); return true; });
-}
-return missing.isEmpty();
-}
+    /** Whether the bucket still has the manifest and all checkpoints of a base. */
+    public boolean has(ObjectName.Base base) throws IOException {
+        Set<String> missing = new HashSet<>(Set.of(base.key()));
+        IntStream.range(0, base.shards())
+                .forEach(shard -> missing.add(base.checkpoint(shard).key()));
+        for (String prefix : List.of(base.key(), base.checkpoint(0).folder())) {
+            bucket.forEachKey(prefix, "", (key, _) -> {
+                missing.remove(key);
+                return true;
+            });
+        }
+        return missing.isEmpty();
+    }
 
-/** The size of the log objects that were begun after a base. */
-public long logBytesAfter(ObjectName.Base base) throws IOException {
-String folder = base.chain().folder() + "log/";
-AtomicLong total = new AtomicLong();
-bucket.forEachKey(folder, folder + Times.inName(base.fromMs() + 1), (_, bytes) -> { total.addAndGet(bytes); return true; });
-return total.get();
-}
+    /** The size of the log objects that were begun after a base. */
+    public long logBytesAfter(ObjectName.Base base) throws IOException {
+        String folder = base.chain().folder() + "log/";
+        AtomicLong total = new AtomicLong();
+        bucket.forEachKey(folder, folder + Times.inName(base.fromMs() + 1), (_, bytes) -> {
+            total.addAndGet(bytes);
+            return true;
+        });
+        return total.get();
+    }
 
     /** Deletes the expired objects, manifests before their checkpoints and logs. Returns their number. */
     public long delete(Retention retention) throws IOException {

@@ -10,10 +10,12 @@ public sealed class ArchiveException extends IOException {
         super(message);
     }
 
-/** An object of a base is damaged or missing. An older base may still recover the target. */
-static final class OfBase extends ArchiveException {
-private static final long serialVersionUID = 1;
+    /** An object of a base is damaged or missing. An older base may still recover the target. */
+    static final class OfBase extends ArchiveException {
+        private static final long serialVersionUID = 1;
 
-OfBase(ArchiveException cause) { super(cause.getMessage()); }
-}
+        OfBase(ArchiveException cause) {
+            super(cause.getMessage());
+        }
+    }
 }

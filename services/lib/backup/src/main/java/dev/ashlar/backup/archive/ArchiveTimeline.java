@@ -2,7 +2,6 @@ package dev.ashlar.backup.archive;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One history of one cluster in the archive.
@@ -44,10 +43,11 @@ public record ArchiveTimeline(List<ChainIndex> chains, List<Period> periods, lon
     }
 
     /** The bases from which a target can be recovered, newest first. */
-List<ObjectName.Base> basesFor(long targetMs) {
+    List<ObjectName.Base> basesFor(long targetMs) {
         return chains.stream()
                 .flatMap(chain -> chain.basesFor(targetMs))
                 .filter(_ -> targetMs >= windowStartMs)
-                .sorted(Comparator.comparingLong(ObjectName.Base::usableMs).reversed()).toList();
+                .sorted(Comparator.comparingLong(ObjectName.Base::usableMs).reversed())
+                .toList();
     }
 }

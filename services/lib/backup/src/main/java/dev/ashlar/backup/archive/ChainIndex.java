@@ -122,11 +122,12 @@ public final class ChainIndex {
     }
 
     /** The bases from which a target can be recovered. */
-Stream<ObjectName.Base> basesFor(long targetMs) {
+    Stream<ObjectName.Base> basesFor(long targetMs) {
         return stretches.reversed().stream()
                 .filter(stretch -> stretch.periods.stream().anyMatch(period -> period.contains(targetMs)))
                 .flatMap(this::basesOf)
-                .filter(base -> base.usableMs() <= targetMs).distinct();
+                .filter(base -> base.usableMs() <= targetMs)
+                .distinct();
     }
 
     /** The periods that have cuts, a base, and all log objects between the two. */

@@ -58,9 +58,11 @@ public sealed interface ObjectName {
     record Checkpoint(Chain chain, long fromMs, String id, int shard) implements ObjectName {
         @Override
         public String key() {
-            return folder() + shard; }
+            return folder() + shard;
+        }
 
-String folder() { return chain.folder() + "checkpoints/" + Times.inName(fromMs) + "-" + id + "/";
+        String folder() {
+            return chain.folder() + "checkpoints/" + Times.inName(fromMs) + "-" + id + "/";
         }
     }
 

@@ -1,10 +1,10 @@
 package dev.ashlar.backup.archive;
 
 import java.io.IOException;
-import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** A time that an archive can recover, and the bases from which its replay can begin, newest first. */
@@ -40,28 +40,43 @@ public record RecoveryTarget(long timeMs, List<ObjectName.Base> bases) {
             throw outside(timelines, timeMs);
         }
         List<ObjectName.Base> bases = only(fitting, Times.text(timeMs)).basesFor(timeMs);
-if (bases.isEmpty()) { throw outside(timelines, timeMs); }
-return new RecoveryTarget(timeMs, bases);
-}
+        if (bases.isEmpty()) {
+            throw outside(timelines, timeMs);
+        }
+        return new RecoveryTarget(timeMs, bases);
+    }
 
-public ObjectName.Base base() { return bases.getFirst(); }
+    public ObjectName.Base base() {
+        return bases.getFirst();
+    }
 
-/** A recovery from the first base of a target. It leaves nothing behind when it fails. */
-@FunctionalInterface
-public interface Attempt { void run(RecoveryTarget target) throws IOException; }
+    /** A recovery from the first base of a target. It leaves nothing behind when it fails. */
+    @FunctionalInterface
+    public interface Attempt {
+        void run(RecoveryTarget target) throws IOException;
+    }
 
-/** Recovers from the newest intact base. The older bases of a chain replay to the same cut, and so to the same state. */
-public void recover(Attempt attempt, Consumer<String> warnings) throws IOException {
-List<ObjectName.Base> left = bases.stream().filter(each -> each.chain().equals(base().chain())).toList();
-while (true) {
-try { attempt.run(new RecoveryTarget(timeMs, left)); return; }
-catch (ArchiveException.OfBase damaged) {
-left = left.subList(1, left.size());
-if (left.isEmpty()) { throw damaged; }
-warnings.accept(damaged.getMessage() + ". The recovery starts again from the base of " + Times.text(left.getFirst().usableMs()) + ", which gives the same state");
-}}}
+    /** Recovers from the newest intact base. The older bases of a chain replay to the same cut, and so to the same state. */
+    public void recover(Attempt attempt, Consumer<String> warnings) throws IOException {
+        List<ObjectName.Base> left = bases.stream()
+                .filter(each -> each.chain().equals(base().chain()))
+                .toList();
+        while (true) {
+            try {
+                attempt.run(new RecoveryTarget(timeMs, left));
+                return;
+            } catch (ArchiveException.OfBase damaged) {
+                left = left.subList(1, left.size());
+                if (left.isEmpty()) {
+                    throw damaged;
+                }
+                warnings.accept(damaged.getMessage() + ". The recovery starts again from the base of "
+                        + Times.text(left.getFirst().usableMs()) + ", which gives the same state");
+            }
+        }
+    }
 
-private static List<ArchiveTimeline> named(List<ArchiveTimeline> all, Optional<String> name)
+    private static List<ArchiveTimeline> named(List<ArchiveTimeline> all, Optional<String> name)
             throws ArchiveException {
         List<ArchiveTimeline> named = all.stream()
                 .filter(timeline -> name.isEmpty() || timeline.name().equals(name.get()))

@@ -16,8 +16,6 @@ public final class Archiver {
     /** Marks that are requested at the same time. The JDK keeps five idle connections to a store. */
     private static final int REQUESTS = 4;
 
-    
-
     /** Together within the grace period of a pod. */
     private static final Duration LAST_POLL = Duration.ofSeconds(3);
 
@@ -41,10 +39,15 @@ public final class Archiver {
                     REQUESTS, Thread.ofPlatform().daemon().name("mark-", 0).factory());
             Worker poller = new Worker("poller", new Poller(stores, cuts, requests, state, polling), failure);
             Worker shipper = new Worker(
-                    "shipper", new Shipper(stores, cuts, archive, state, settings.uploadEvery(), shipping, System::nanoTime), failure);
-            var unusedMaintenance =
-                    new Worker("maintenance", new Maintenance(stores, archive, state, settings, maintenance, System::nanoTime), failure);
-            var unusedReporter = new Worker("reporter", new Reporter(stores, state, new Notes(log, "reporting")), failure);
+                    "shipper",
+                    new Shipper(stores, cuts, archive, state, settings.uploadEvery(), shipping, System::nanoTime),
+                    failure);
+            var unusedMaintenance = new Worker(
+                    "maintenance",
+                    new Maintenance(stores, archive, state, settings, maintenance, System::nanoTime),
+                    failure);
+            var unusedReporter =
+                    new Worker("reporter", new Reporter(stores, state, new Notes(log, "reporting")), failure);
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 poller.stop(LAST_POLL);
                 shipper.stop(LAST_UPLOAD);
@@ -52,6 +55,4 @@ public final class Archiver {
             return failure.join();
         }
     }
-
-    
 }

@@ -11,4 +11,5 @@ import java.time.Duration;
  * @param keep how far back a recovery can go; whole seconds
  * @param management address of the metrics and the readiness check
  */
-public record ArchiverSettings(Duration uploadEvery, Duration baseEvery, long baseAfterBytes, Duration keep, InetSocketAddress management) {}
+public record ArchiverSettings(
+        Duration uploadEvery, Duration baseEvery, long baseAfterBytes, Duration keep, InetSocketAddress management) {}

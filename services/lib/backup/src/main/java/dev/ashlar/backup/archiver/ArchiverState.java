@@ -1,20 +1,20 @@
 package dev.ashlar.backup.archiver;
 
-import dev.ashlar.backup.archive.Chain;
-import dev.ashlar.common.cluster.ArchiveWarning;
-import java.util.EnumSet;
-import java.util.Set;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import dev.ashlar.backup.archive.Archive;
 import dev.ashlar.backup.archive.ArchiveCatalog;
 import dev.ashlar.backup.archive.ArchiveTimeline;
+import dev.ashlar.backup.archive.Chain;
 import dev.ashlar.backup.archive.ChainIndex;
 import dev.ashlar.backup.archive.ObjectName;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.ArchiveWarning;
 
 /** What the archiver knows of its archive: the last listing, and its own uploads since. Thread-safe. */
 final class ArchiverState {
@@ -26,9 +26,9 @@ final class ArchiverState {
     private ArchiveCatalog catalog = new ArchiveCatalog();
     private Optional<ObjectName.Log> lastUpload = Optional.empty();
     private long uploadedBytes;
-private long uploadedLogBytes;
-private long gapMs;
-private final Set<ArchiveWarning> warnings = EnumSet.noneOf(ArchiveWarning.class);
+    private long uploadedLogBytes;
+    private long gapMs;
+    private final Set<ArchiveWarning> warnings = EnumSet.noneOf(ArchiveWarning.class);
 
     /** Lists the archive again. Returns a catalog that later uploads do not change. */
     ArchiveCatalog list(Archive archive) throws IOException {
@@ -62,7 +62,7 @@ private final Set<ArchiveWarning> warnings = EnumSet.noneOf(ArchiveWarning.class
         }
         if (name instanceof ObjectName.Log log) {
             lastUpload = Optional.of(log);
-uploadedLogBytes += bytes;
+            uploadedLogBytes += bytes;
         }
     }
 
@@ -75,20 +75,30 @@ uploadedLogBytes += bytes;
         return uploadedBytes;
     }
 
-    synchronized long uploadedLogBytes() { return uploadedLogBytes; }
+    synchronized long uploadedLogBytes() {
+        return uploadedLogBytes;
+    }
 
-synchronized void addGap(long ms) { gapMs += ms; }
+    synchronized void addGap(long ms) {
+        gapMs += ms;
+    }
 
-/** Total length of the gaps between the polls of this process. */
-synchronized long gapMs() { return gapMs; }
+    /** Total length of the gaps between the polls of this process. */
+    synchronized long gapMs() {
+        return gapMs;
+    }
 
-/** Raises or clears a warning, and returns whether that is a change. */
-synchronized boolean set(ArchiveWarning warning, boolean applies) { return applies ? warnings.add(warning) : warnings.remove(warning); }
+    /** Raises or clears a warning, and returns whether that is a change. */
+    synchronized boolean set(ArchiveWarning warning, boolean applies) {
+        return applies ? warnings.add(warning) : warnings.remove(warning);
+    }
 
-/** Whether the bucket has a log object of a chain, from which a base can begin. */
-synchronized boolean hasLog(Chain chain) { return catalog.chain(chain).flatMap(ChainIndex::lastLog).isPresent(); }
+    /** Whether the bucket has a log object of a chain, from which a base can begin. */
+    synchronized boolean hasLog(Chain chain) {
+        return catalog.chain(chain).flatMap(ChainIndex::lastLog).isPresent();
+    }
 
-/** The newest base from which the last upload can be replayed. */
+    /** The newest base from which the last upload can be replayed. */
     synchronized Optional<ObjectName.Base> currentBase() {
         return lastUpload.flatMap(log -> catalog.chain(log.chain())).flatMap(ChainIndex::currentBase);
     }
@@ -96,12 +106,13 @@ synchronized boolean hasLog(Chain chain) { return catalog.chain(chain).flatMap(C
     /** The periods of a cluster's last timeline. */
     synchronized ArchiveStatus status(String clusterId) {
         set(ArchiveWarning.BASE_MISSING, currentBase().isEmpty());
-List<String> codes = warnings.stream().map(ArchiveWarning::code).toList();
-return catalog.lastTimeline(clusterId)
+        List<String> codes = warnings.stream().map(ArchiveWarning::code).toList();
+        return catalog.lastTimeline(clusterId)
                 .map(ArchiveTimeline::periods)
                 .filter(periods -> !periods.isEmpty())
                 .map(periods -> new ArchiveStatus(
-                        true, periods.getFirst().fromMs(), periods.getLast().toMs(), periods.size() - 1, codes)).orElseGet(() -> new ArchiveStatus(true, 0, 0, 0, codes));
+                        true, periods.getFirst().fromMs(), periods.getLast().toMs(), periods.size() - 1, codes))
+                .orElseGet(() -> new ArchiveStatus(true, 0, 0, 0, codes));
     }
 
     /** The periods of the cluster whose entries were uploaded last. */

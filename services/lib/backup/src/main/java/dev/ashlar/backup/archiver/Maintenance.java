@@ -1,7 +1,5 @@
 package dev.ashlar.backup.archiver;
 
-import dev.ashlar.common.cluster.ArchiveWarning;
-import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import dev.ashlar.backup.archive.Archive;
 import dev.ashlar.backup.archive.Chain;
@@ -16,6 +15,7 @@ import dev.ashlar.backup.archive.Cut;
 import dev.ashlar.backup.archive.ObjectName;
 import dev.ashlar.backup.archive.Retention;
 import dev.ashlar.backup.archive.Times;
+import dev.ashlar.common.cluster.ArchiveWarning;
 
 /** Uploads a base whenever the current chain needs one, and deletes expired objects once an hour. */
 final class Maintenance implements Worker.Job {
@@ -26,36 +26,42 @@ final class Maintenance implements Worker.Job {
     private static final long FIRST_TIDY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long TIDY_NANOS = TimeUnit.HOURS.toNanos(1);
-private static final long TIDY_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
-private static final long BASE_CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long TIDY_RETRY_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long BASE_CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Source source;
     private final Archive archive;
     private final ArchiverState state;
     private final ArchiverSettings settings;
     private final Notes notes;
-private final LongSupplier nanos;
+    private final LongSupplier nanos;
     private Optional<Draft> draft = Optional.empty();
     private long tidyDueNanos;
-private long checkDueNanos;
-private Optional<LogVolume> volume = Optional.empty();
+    private long checkDueNanos;
+    private Optional<LogVolume> volume = Optional.empty();
     private long retryMs = CHECK_MS;
 
     /** The log after a base has {@code offset} bytes more than this process has uploaded in all. */
-private record LogVolume(ObjectName.Base base, long offset) {}
+    private record LogVolume(ObjectName.Base base, long offset) {}
 
-/** A base in progress. A failure repeats only the checkpoint that was in flight. */
+    /** A base in progress. A failure repeats only the checkpoint that was in flight. */
     private record Draft(ObjectName.Log from, String id, int shards, long startNanos, List<Archive.Digest> done) {}
 
-    Maintenance(Source source, Archive archive, ArchiverState state, ArchiverSettings settings, Notes notes, LongSupplier nanos) {
+    Maintenance(
+            Source source,
+            Archive archive,
+            ArchiverState state,
+            ArchiverSettings settings,
+            Notes notes,
+            LongSupplier nanos) {
         this.source = source;
         this.archive = archive;
         this.state = state;
         this.settings = settings;
         this.notes = notes;
-this.nanos = nanos;
-this.tidyDueNanos = nanos.getAsLong() + FIRST_TIDY_NANOS;
-this.checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
+        this.nanos = nanos;
+        this.tidyDueNanos = nanos.getAsLong() + FIRST_TIDY_NANOS;
+        this.checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
     }
 
     @Override
@@ -76,52 +82,61 @@ this.checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
     }
 
     private long work(ObjectName.Log last) throws IOException {
-if (nanos.getAsLong() - tidyDueNanos >= 0) { tidy(); }
-if (nanos.getAsLong() - checkDueNanos >= 0) {
-checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
-checkBase();
-}
-draft = draft.filter(begun -> begun.from().chain().equals(last.chain()) && last.fromMs() - begun.from().fromMs() < Retention.LAG_MS);
-if (draft.isEmpty() && !needsBase(last)) {
-state.set(ArchiveWarning.BASE_FAILING, false);
-return CHECK_MS;
-}
-try {
-if (draft.isEmpty()) {
-draft = Optional.of(new Draft(last, ObjectName.newId(), source.discover().shards(), nanos.getAsLong(), new ArrayList<>()));
-}
-return advance(draft.get());
-} catch (IOException failed) {
-state.set(ArchiveWarning.BASE_FAILING, true);
-throw new IOException("no new base: " + failed.getMessage(), failed);
-}
-}
+        if (nanos.getAsLong() - tidyDueNanos >= 0) {
+            tidy();
+        }
+        if (nanos.getAsLong() - checkDueNanos >= 0) {
+            checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
+            checkBase();
+        }
+        draft = draft.filter(begun -> begun.from().chain().equals(last.chain())
+                && last.fromMs() - begun.from().fromMs() < Retention.LAG_MS);
+        if (draft.isEmpty() && !needsBase(last)) {
+            state.set(ArchiveWarning.BASE_FAILING, false);
+            return CHECK_MS;
+        }
+        try {
+            if (draft.isEmpty()) {
+                draft = Optional.of(new Draft(
+                        last, ObjectName.newId(), source.discover().shards(), nanos.getAsLong(), new ArrayList<>()));
+            }
+            return advance(draft.get());
+        } catch (IOException failed) {
+            state.set(ArchiveWarning.BASE_FAILING, true);
+            throw new IOException("no new base: " + failed.getMessage(), failed);
+        }
+    }
 
-/** A person or a lifecycle rule may delete objects, and uploads of the log succeed all the same. */
-private void checkBase() throws IOException {
-Optional<ObjectName.Base> base = state.currentBase();
-if (base.isPresent() && !archive.has(base.get())) {
-notes.say("the base of " + Times.text(base.get().usableMs()) + " is missing in " + archive.address() + ". Check who deletes objects there, such as a lifecycle rule");
-draft = Optional.empty();
-var unused = state.list(archive);
-}
-}
+    /** A person or a lifecycle rule may delete objects, and uploads of the log succeed all the same. */
+    private void checkBase() throws IOException {
+        Optional<ObjectName.Base> base = state.currentBase();
+        if (base.isPresent() && !archive.has(base.get())) {
+            notes.say("the base of " + Times.text(base.get().usableMs()) + " is missing in " + archive.address()
+                    + ". Check who deletes objects there, such as a lifecycle rule");
+            draft = Optional.empty();
+            var unused = state.list(archive);
+        }
+    }
 
-private boolean needsBase(ObjectName.Log last) throws IOException {
-Optional<ObjectName.Base> base = state.currentBase();
-if (base.isEmpty()) { return state.hasLog(last.chain()); }
-return last.fromMs() - base.get().fromMs() >= settings.baseEvery().toMillis() || base.get().keepMs() != settings.keep().toMillis() || logBytesAfter(base.get()) >= settings.baseAfterBytes();
-}
+    private boolean needsBase(ObjectName.Log last) throws IOException {
+        Optional<ObjectName.Base> base = state.currentBase();
+        if (base.isEmpty()) {
+            return state.hasLog(last.chain());
+        }
+        return last.fromMs() - base.get().fromMs() >= settings.baseEvery().toMillis()
+                || base.get().keepMs() != settings.keep().toMillis()
+                || logBytesAfter(base.get()) >= settings.baseAfterBytes();
+    }
 
-/** Lists the log once for each base, so that the uploads before a restart count too. */
-private long logBytesAfter(ObjectName.Base base) throws IOException {
-if (volume.filter(known -> known.base().equals(base)).isEmpty()) {
-volume = Optional.of(new LogVolume(base, archive.logBytesAfter(base) - state.uploadedLogBytes()));
-}
-return volume.orElseThrow().offset() + state.uploadedLogBytes();
-}
+    /** Lists the log once for each base, so that the uploads before a restart count too. */
+    private long logBytesAfter(ObjectName.Base base) throws IOException {
+        if (volume.filter(known -> known.base().equals(base)).isEmpty()) {
+            volume = Optional.of(new LogVolume(base, archive.logBytesAfter(base) - state.uploadedLogBytes()));
+        }
+        return volume.orElseThrow().offset() + state.uploadedLogBytes();
+    }
 
-/** Uploads the next checkpoint, or the manifest. Returns the pause before the next step. */
+    /** Uploads the next checkpoint, or the manifest. Returns the pause before the next step. */
     private long advance(Draft base) throws IOException {
         Chain chain = base.from().chain();
         int shard = base.done().size();
@@ -152,7 +167,7 @@ return volume.orElseThrow().offset() + state.uploadedLogBytes();
         state.uploaded(name, 0);
         draft = Optional.empty();
         state.set(ArchiveWarning.BASE_FAILING, false);
-notes.succeeded();
+        notes.succeeded();
         notes.say("base: complete, for targets from " + Times.text(usableMs));
         // A rest, so that an archiver that keeps falling behind does not read the stores all the time.
         return Math.min(RETRY_MS_MAX, TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong() - base.startNanos()));
@@ -160,13 +175,15 @@ notes.succeeded();
 
     private void tidy() throws IOException {
         long deleted;
-try { deleted = archive.delete(new Retention(state.list(archive))); } catch (IOException failed) {
-tidyDueNanos = nanos.getAsLong() + TIDY_RETRY_NANOS;
-state.set(ArchiveWarning.EXPIRY_FAILING, true);
-throw new IOException(ArchiveWarning.EXPIRY_FAILING.text() + ": " + failed.getMessage(), failed);
-}
-tidyDueNanos = nanos.getAsLong() + TIDY_NANOS;
-state.set(ArchiveWarning.EXPIRY_FAILING, false);
+        try {
+            deleted = archive.delete(new Retention(state.list(archive)));
+        } catch (IOException failed) {
+            tidyDueNanos = nanos.getAsLong() + TIDY_RETRY_NANOS;
+            state.set(ArchiveWarning.EXPIRY_FAILING, true);
+            throw new IOException(ArchiveWarning.EXPIRY_FAILING.text() + ": " + failed.getMessage(), failed);
+        }
+        tidyDueNanos = nanos.getAsLong() + TIDY_NANOS;
+        state.set(ArchiveWarning.EXPIRY_FAILING, false);
         if (deleted > 0) {
             notes.say(deleted + " expired objects deleted");
         }

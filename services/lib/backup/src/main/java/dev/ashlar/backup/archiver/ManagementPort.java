@@ -1,6 +1,5 @@
 package dev.ashlar.backup.archiver;
 
-import dev.ashlar.common.cluster.ArchiveWarning;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +10,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.ArchiveWarning;
 
 /** Serves the archiver's metrics and readiness at the paths that the stores have for theirs. */
 final class ManagementPort implements AutoCloseable {
@@ -23,8 +23,14 @@ final class ManagementPort implements AutoCloseable {
         this.tasks = tasks;
         // A client that sends half a request would otherwise hold a thread forever.
         System.setProperty("sun.net.httpserver.maxReqTime", "5");
-        try { server = HttpServer.create(address, 0); } catch (IOException failed) {
-throw new IOException("cannot listen on " + address.getHostString() + ":" + address.getPort() + " (" + failed.getMessage() + "): set another ASHLAR_MANAGEMENT_PORT or ASHLAR_MANAGEMENT_HOST", failed); }
+        try {
+            server = HttpServer.create(address, 0);
+        } catch (IOException failed) {
+            throw new IOException(
+                    "cannot listen on " + address.getHostString() + ":" + address.getPort() + " (" + failed.getMessage()
+                            + "): set another ASHLAR_MANAGEMENT_PORT or ASHLAR_MANAGEMENT_HOST",
+                    failed);
+        }
         server.setExecutor(
                 Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().factory()));
         server.createContext("/q/metrics", exchange -> send(exchange, 200, metrics()));
@@ -57,11 +63,14 @@ throw new IOException("cannot listen on " + address.getHostString() + ":" + addr
                 .append(header("failures_total", "counter", "Attempts that failed and were retried"));
         tasks.forEach(task ->
                 text.append("ashlar_archive_failures_total{task=\"" + task.task() + "\"} " + task.failures() + "\n"));
-        text.append(header("gap_seconds_total", "counter", "Length of the gaps between polls")).append("ashlar_archive_gap_seconds_total " + state.gapMs() / 1_000 + "\n").append(header("warning", "gauge", "1 while a fault applies that the period does not show"));
-for (ArchiveWarning warning : ArchiveWarning.values()) {
-text.append("ashlar_archive_warning{reason=\"" + warning.code() + "\"} " + (status.warnings().contains(warning.code()) ? 1 : 0) + "\n");
-}
-return text.toString();
+        text.append(header("gap_seconds_total", "counter", "Length of the gaps between polls"))
+                .append("ashlar_archive_gap_seconds_total " + state.gapMs() / 1_000 + "\n")
+                .append(header("warning", "gauge", "1 while a fault applies that the period does not show"));
+        for (ArchiveWarning warning : ArchiveWarning.values()) {
+            text.append("ashlar_archive_warning{reason=\"" + warning.code() + "\"} "
+                    + (status.warnings().contains(warning.code()) ? 1 : 0) + "\n");
+        }
+        return text.toString();
     }
 
     private static void gauge(StringBuilder text, String name, String help, long value) {

@@ -30,7 +30,7 @@ final class Poller implements Worker.Job {
     private final CutQueue cuts;
     private final ExecutorService requests;
     private final Notes notes;
-private final GapLog gaps;
+    private final GapLog gaps;
     private Optional<Source.Cluster> cluster = Optional.empty();
     private long succeededNanos = System.nanoTime();
     private int failures;
@@ -40,7 +40,7 @@ private final GapLog gaps;
         this.cuts = cuts;
         this.requests = requests;
         this.notes = notes;
-this.gaps = new GapLog(state, notes);
+        this.gaps = new GapLog(state, notes);
     }
 
     @Override
@@ -62,7 +62,7 @@ this.gaps = new GapLog(state, notes);
                         + ". ASHLAR_TOKEN needs the role admin, and ASHLAR_CA_FILE the CA of the stores");
             }
             gaps.failed(failed);
-if (++failures > 3) {
+            if (++failures > 3) {
                 notes.failed(failed);
             }
             return failures < QUICK_RETRIES ? RETRY_MS : INTERVAL_MS;
@@ -88,7 +88,7 @@ if (++failures > 3) {
             throw new IOException("the poll took " + tookMs + " ms");
         }
         Cut cut = new Cut(answeredMs - tookMs, answeredMs, marks);
-gaps.polled(cut);
-cuts.add(new CutQueue.Polled(polled.id(), cut));
+        gaps.polled(cut);
+        cuts.add(new CutQueue.Polled(polled.id(), cut));
     }
 }

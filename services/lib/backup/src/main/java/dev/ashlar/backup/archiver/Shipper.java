@@ -1,6 +1,5 @@
 package dev.ashlar.backup.archiver;
 
-import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 import dev.ashlar.backup.archive.Archive;
 import dev.ashlar.backup.archive.ArchiveException;
@@ -46,7 +46,7 @@ final class Shipper implements Worker.Job {
     private final ArchiverState state;
     private final long intervalNanos;
     private final Notes notes;
-private final LongSupplier nanos;
+    private final LongSupplier nanos;
 
     private Optional<OpenLog> open = Optional.empty();
 
@@ -63,20 +63,27 @@ private final LongSupplier nanos;
     private OptionalInt nextTimeline = OptionalInt.empty();
 
     private long uploadDueNanos;
-private OptionalLong deniedSinceNanos = OptionalLong.empty();
+    private OptionalLong deniedSinceNanos = OptionalLong.empty();
     private OptionalLong releasedSinceNanos = OptionalLong.empty();
 
     /** When the open chain was read from the archive. An older cut may be behind another archiver's object. */
     private long resumedMs;
 
-    Shipper(Source source, CutQueue cuts, Archive archive, ArchiverState state, Duration interval, Notes notes, LongSupplier nanos) {
+    Shipper(
+            Source source,
+            CutQueue cuts,
+            Archive archive,
+            ArchiverState state,
+            Duration interval,
+            Notes notes,
+            LongSupplier nanos) {
         this.source = source;
         this.cuts = cuts;
         this.archive = archive;
         this.state = state;
         this.intervalNanos = interval.toNanos();
         this.notes = notes;
-this.nanos = nanos;
+        this.nanos = nanos;
     }
 
     @Override
@@ -95,11 +102,11 @@ this.nanos = nanos;
                 }
             }
             deniedSinceNanos = OptionalLong.empty();
-return 0;
+            return 0;
         } catch (IOException failed) {
             if (isDeniedForLong(failed)) {
-                throw new Worker.FatalException(
-                        failed.getMessage() + ". The credentials must be valid, and allowed to list, read and write there");
+                throw new Worker.FatalException(failed.getMessage()
+                        + ". The credentials must be valid, and allowed to list, read and write there");
             }
             // The queue may have dropped these cuts, if their cluster or history is gone.
             batch = List.of();
@@ -109,12 +116,14 @@ return 0;
     }
 
     private boolean isDeniedForLong(IOException failure) {
-if (!Bucket.isDenied(failure)) { return false; }
-deniedSinceNanos = OptionalLong.of(deniedSinceNanos.orElseGet(nanos));
-return nanos.getAsLong() - deniedSinceNanos.getAsLong() > Poller.DENIED_NANOS_MAX;
-}
+        if (!Bucket.isDenied(failure)) {
+            return false;
+        }
+        deniedSinceNanos = OptionalLong.of(deniedSinceNanos.orElseGet(nanos));
+        return nanos.getAsLong() - deniedSinceNanos.getAsLong() > Poller.DENIED_NANOS_MAX;
+    }
 
-/** Uploads what has been polled, before the process ends. Gives up at the first failure. */
+    /** Uploads what has been polled, before the process ends. Gives up at the first failure. */
     @Override
     public void finish() throws InterruptedException, Worker.FatalException {
         for (long pauseMs = 0;

@@ -1,13 +1,12 @@
 package dev.ashlar.backup.archiver;
 
-import java.time.Duration;
-import dev.ashlar.common.cluster.ArchiveWarning;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.security.cert.CertificateException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +27,7 @@ import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.ArchiveWarning;
 
 /**
  * Reads a cluster by the routes below {@code /v1/archive}. Requests go directly to the replicas of a shard, first to the
@@ -147,35 +147,38 @@ final class StoreClient implements Source {
     @Override
     public InputStream checkpoint(String clusterId, int shard) throws IOException {
         String path = path(clusterId, shard, "checkpoints");
-        return first(candidates(shard), store -> send("GET", store, path, Map.of(), CHECKPOINT_MS).getInputStream(), new ArrayList<>());
+        return first(
+                candidates(shard),
+                store -> send("GET", store, path, Map.of(), CHECKPOINT_MS).getInputStream(),
+                new ArrayList<>());
     }
 
     /**
- * Tells the replicas of the first shard what the archive can recover. Their heartbeats carry it to the live view.
- *
- * @return how far this clock is at least ahead of the nearest clock of a store; empty if no store has sent its time
- */
-Optional<Duration> report(String clusterId, ArchiveStatus status) {
-String path = "/v1/archive?cluster=" + clusterId + "&from=" + status.fromMs() + "&to=" + status.toMs()
+     * Tells the replicas of the first shard what the archive can recover. Their heartbeats carry it to the live view.
+     *
+     * @return how far this clock is at least ahead of the nearest clock of a store; empty if no store has sent its time
+     */
+    Optional<Duration> report(String clusterId, ArchiveStatus status) {
+        String path = "/v1/archive?cluster=" + clusterId + "&from=" + status.fromMs() + "&to=" + status.toMs()
                 + "&gaps=" + status.gaps();
         Map<String, String> headers = Map.of(ArchiveWarning.HEADER, String.join(",", status.warnings()));
-List<Duration> ahead = new ArrayList<>();
-for (URI store : candidates(0)) {
-try {
-long sentMs = System.currentTimeMillis();
-HttpURLConnection response = send("PUT", store, path, headers, CONNECT_MS);
-response.getInputStream().close();
-long storeMs = response.getHeaderFieldLong(ArchiveWarning.CLOCK_HEADER, 0);
-if (storeMs > 0) {
-// The store has read its clock at some time during the request, so a slow response is no skew.
-long ownMs = Math.max(sentMs, Math.min(storeMs, System.currentTimeMillis()));
-ahead.add(Duration.ofMillis(ownMs - storeMs));
-}
-} catch (IOException failed) {
+        List<Duration> ahead = new ArrayList<>();
+        for (URI store : candidates(0)) {
+            try {
+                long sentMs = System.currentTimeMillis();
+                HttpURLConnection response = send("PUT", store, path, headers, CONNECT_MS);
+                response.getInputStream().close();
+                long storeMs = response.getHeaderFieldLong(ArchiveWarning.CLOCK_HEADER, 0);
+                if (storeMs > 0) {
+                    // The store has read its clock at some time during the request, so a slow response is no skew.
+                    long ownMs = Math.max(sentMs, Math.min(storeMs, System.currentTimeMillis()));
+                    ahead.add(Duration.ofMillis(ownMs - storeMs));
+                }
+            } catch (IOException failed) {
                 // The next report follows in seconds, and the polls log what is wrong with the stores.
             }
         }
-return ahead.stream().min(Comparator.comparing(Duration::abs));
+        return ahead.stream().min(Comparator.comparing(Duration::abs));
     }
 
     private static String path(String clusterId, int shard, String what) {
@@ -240,7 +243,8 @@ return ahead.stream().min(Comparator.comparing(Duration::abs));
         }
     }
 
-    private HttpURLConnection send(String method, URI store, String path, Map<String, String> headers, int timeoutMs) throws IOException {
+    private HttpURLConnection send(String method, URI store, String path, Map<String, String> headers, int timeoutMs)
+            throws IOException {
         HttpURLConnection http =
                 (HttpURLConnection) URI.create(store + path).toURL().openConnection(Proxy.NO_PROXY);
         if (http instanceof HttpsURLConnection https) {
@@ -252,7 +256,7 @@ return ahead.stream().min(Comparator.comparing(Duration::abs));
         http.setReadTimeout(timeoutMs);
         connection.token().ifPresent(token -> http.setRequestProperty("Authorization", "Bearer " + token));
         headers.forEach(http::setRequestProperty);
-http.connect();
+        http.connect();
         int status = http.getResponseCode();
         if (status == HttpURLConnection.HTTP_OK) {
             return http;

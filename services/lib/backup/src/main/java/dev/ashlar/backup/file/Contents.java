@@ -1,6 +1,5 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 
 /** What a backup contains, as found by reading it to its verified end. */
@@ -84,7 +84,7 @@ public final class Contents {
             count(item, keyspace);
         });
         progress.add(allKeys() - keys(), 0);
-progress.done();
+        progress.done();
     }
 
     /** Reads a backup to its end. Fails unless it is complete and intact. */
@@ -147,9 +147,11 @@ progress.done();
     }
 
     /** Number of keys of both APIs, where a shared key counts once. */
-public long allKeys() { return keys() + etcdKeys() - keysInBothCounts(); }
+    public long allKeys() {
+        return keys() + etcdKeys() - keysInBothCounts();
+    }
 
-/** Sum of {@link Keyspace#keys} over all keyspaces. */
+    /** Sum of {@link Keyspace#keys} over all keyspaces. */
     public long etcdKeys() {
         return keyspaces.values().stream().mapToLong(Keyspace::keys).sum();
     }
@@ -201,14 +203,12 @@ public long allKeys() { return keys() + etcdKeys() - keysInBothCounts(); }
         if (mark.filter(state -> state.startsWith(RESTORE_BEGUN)).isPresent()) {
             return Optional.of("comes from a partly restored cluster");
         }
-        return allKeys() > (mark.isPresent() ? 1 : 0)
-                ? Optional.empty()
-                : Optional.of("has no keys");
+        return allKeys() > (mark.isPresent() ? 1 : 0) ? Optional.empty() : Optional.of("has no keys");
     }
 
-/** What a partial backup lacks, as a predicate. Such a backup is restored only when the user names its file. */
-public Optional<String> omission() {
-ExcludedKeyspaces excluded = ExcludedKeyspaces.of(header());
-return excluded.isEmpty() ? Optional.empty() : Optional.of("lacks " + excluded.words());
-}
+    /** What a partial backup lacks, as a predicate. Such a backup is restored only when the user names its file. */
+    public Optional<String> omission() {
+        ExcludedKeyspaces excluded = ExcludedKeyspaces.of(header());
+        return excluded.isEmpty() ? Optional.empty() : Optional.of("lacks " + excluded.words());
+    }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
 import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
@@ -33,15 +33,16 @@ public final class Download {
         try (InputStream in = stores.stream(PATH + excluded.inQuery())) {
             Contents contents = Contents.verify(new Tee(in, out), progress);
             if (contents.keyspaces().stream().anyMatch(saved -> excluded.names().contains(saved.name()))) {
-throw new IOException("a store before 0.4.0 cannot exclude a keyspace: finish the upgrade first");
-}
-out.flush();
+                throw new IOException("a store before 0.4.0 cannot exclude a keyspace: finish the upgrade first");
+            }
+            out.flush();
             return contents;
         }
     }
 
     /** Writes a backup to a file, which gets its name only when it is complete and on the disk. */
-    public static Contents to(Path file, ApiClient stores, ExcludedKeyspaces excluded, Progress progress) throws IOException, InterruptedException {
+    public static Contents to(Path file, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
+            throws IOException, InterruptedException {
         Path part = part(file);
         part.toFile().deleteOnExit(); // for Ctrl-C
         try {
@@ -62,8 +63,11 @@ out.flush();
     public static Contents toPart(Path part, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
             throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            Contents contents =
-                    to(new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES), stores, excluded, progress);
+            Contents contents = to(
+                    new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES),
+                    stores,
+                    excluded,
+                    progress);
             channel.force(true);
             return contents;
         }

@@ -30,7 +30,7 @@ public final class EtcdRow {
     private static final int KV_LEASE = 6;
     private static final int LEASE_ID = 1;
     private static final int LEASE_TTL_S = 2;
-private static final String PLAIN_BYTES = "application/octet-stream";
+    private static final String PLAIN_BYTES = "application/octet-stream";
 
     private final byte[] row;
 
@@ -92,12 +92,16 @@ private static final String PLAIN_BYTES = "application/octet-stream";
         }
     }
 
-    public byte[] key() throws IOException { return keyValue().bytes(KV_KEY); }
+    public byte[] key() throws IOException {
+        return keyValue().bytes(KV_KEY);
+    }
 
-/** Whether the HTTP API has written the key with a content type, which etcd's API cannot write. */
-public boolean hasContentType() throws IOException { return !contentType().equals(PLAIN_BYTES); }
+    /** Whether the HTTP API has written the key with a content type, which etcd's API cannot write. */
+    public boolean hasContentType() throws IOException {
+        return !contentType().equals(PLAIN_BYTES);
+    }
 
-public byte[] value() throws IOException {
+    public byte[] value() throws IOException {
         return keyValue().bytes(KV_VALUE);
     }
 

@@ -1,7 +1,5 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
-import dev.ashlar.common.backup.BackupHeader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +13,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupReader;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 
 /**
  * A backup in a directory or in a bucket. Backups are ordered by time and never by name, which a person can choose.
@@ -40,7 +40,8 @@ public record StoredBackup(String name, long createdMs, boolean isPartial) {
     public static StoredBackup of(String name, InputStream start, long storedMs) throws IOException {
         try {
             BackupHeader header = new BackupReader(start).header();
-return new StoredBackup(name, header.createdMs(), !ExcludedKeyspaces.of(header).isEmpty());
+            return new StoredBackup(
+                    name, header.createdMs(), !ExcludedKeyspaces.of(header).isEmpty());
         } catch (BackupException noHeader) {
             return new StoredBackup(name, storedMs, false);
         }
@@ -68,9 +69,9 @@ return new StoredBackup(name, header.createdMs(), !ExcludedKeyspaces.of(header).
     }
 
     /**
- * Whether the backup Job copies this backup and deletes it when it is old. It leaves other names alone, and partial
- * backups, which must not displace complete ones.
- */
+     * Whether the backup Job copies this backup and deletes it when it is old. It leaves other names alone, and partial
+     * backups, which must not displace complete ones.
+     */
     public boolean isRotated() {
         return name.startsWith(PREFIX) && !isPartial;
     }

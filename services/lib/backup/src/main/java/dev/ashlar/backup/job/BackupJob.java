@@ -1,6 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -17,6 +16,7 @@ import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.disk.FreeSpace;
 
 /**

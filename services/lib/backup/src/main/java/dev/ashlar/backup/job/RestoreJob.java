@@ -167,12 +167,11 @@ final class RestoreJob {
         try {
             Contents contents = Contents.verify(file, Progress.inLog(System.out, "verify"));
             Optional<String> unfit = contents.shortcoming().or(() -> isNamed ? Optional.empty() : contents.omission());
-if (unfit.isEmpty()) {
-contents.omission().ifPresent(what -> System.out.println("restore: the backup " + what));
+            if (unfit.isEmpty()) {
+                contents.omission().ifPresent(what -> System.out.println("restore: the backup " + what));
                 return Optional.of(new Chosen(file, contents));
             }
-            System.out.println(
-                    "restore: skipped, because it " + unfit.get() + ": " + file);
+            System.out.println("restore: skipped, because it " + unfit.get() + ": " + file);
             return Optional.empty();
         } catch (BackupException damaged) {
             throw new RefusedException(

@@ -1,9 +1,8 @@
 package dev.ashlar.backup.restore;
 
-import dev.ashlar.common.backup.KeyOutcome;
-import java.nio.charset.StandardCharsets;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.backup.KeyOutcome;
 
 /**
  * Restores one keyspace of etcd's API. The keyspace refuses its clients from {@link #begin} to {@link #finish}, and its
@@ -137,23 +137,32 @@ final class KeyspaceWriter {
     }
 
     /** Creates the keys that the keyspace lacks, while it serves its clients. Needs neither {@link #begin} nor {@link #finish}. */
-List<KeyOutcome> createMissing(List<byte[]> rows) throws InterruptedException {
-rows.forEach(this::append);
-Answer response = stores.send(post(backup + "&missing=true", body.toByteArray()));
-body.reset();
-if (response.status() == 400) { throw new RefusedException(Problem.of(response).getMessage() + " The restore of a prefix needs stores of 0.4.0 or later."); }
-if (!response.ok()) { throw Problem.of(response); }
-return new String(response.body(), StandardCharsets.UTF_8).lines().map(KeyOutcome::valueOf).toList();
-}
+    List<KeyOutcome> createMissing(List<byte[]> rows) throws InterruptedException {
+        rows.forEach(this::append);
+        Answer response = stores.send(post(backup + "&missing=true", body.toByteArray()));
+        body.reset();
+        if (response.status() == 400) {
+            throw new RefusedException(
+                    Problem.of(response).getMessage() + " The restore of a prefix needs stores of 0.4.0 or later.");
+        }
+        if (!response.ok()) {
+            throw Problem.of(response);
+        }
+        return new String(response.body(), StandardCharsets.UTF_8)
+                .lines()
+                .map(KeyOutcome::valueOf)
+                .toList();
+    }
 
-private void write(byte[] row) throws InterruptedException {
+    private void write(byte[] row) throws InterruptedException {
         if (body.size() + row.length > BODY_BYTES) {
             flush();
         }
-        append(row); }
+        append(row);
+    }
 
-private void append(byte[] row) {
-body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.length).array());
+    private void append(byte[] row) {
+        body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.length).array());
         body.writeBytes(row);
     }
 

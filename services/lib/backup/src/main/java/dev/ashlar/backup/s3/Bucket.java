@@ -1,6 +1,5 @@
 package dev.ashlar.backup.s3;
 
-import software.amazon.awssdk.core.ResponseInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.core.sync.ResponseTransformer;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -34,21 +33,21 @@ public final class Bucket implements AutoCloseable {
 
     private static final int ATTEMPTS = 6;
 
-/** Six attempts then outlast a fault of 8 to 15 s. */
-private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+    /** Six attempts then outlast a fault of 8 to 15 s. */
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
     private static final int NOT_FOUND = 404;
 
     private final S3Client s3;
     private final S3Location location;
-private final Retries retries;
-private final int partBytes;
+    private final Retries retries;
+    private final int partBytes;
 
     private Bucket(S3Client s3, S3Location location, Retries retries, int partBytes) {
         this.s3 = s3;
         this.location = location;
-this.retries = retries;
-this.partBytes = partBytes;
+        this.retries = retries;
+        this.partBytes = partBytes;
     }
 
     /** Opens the folder of a location. Sends no request. */
@@ -56,12 +55,13 @@ this.partBytes = partBytes;
         return open(location, environment, STALL, FIRST_PAUSE);
     }
 
-    static Bucket open(S3Location location, Map<String, String> environment, Duration stall, Duration firstPause) throws IOException {
+    static Bucket open(S3Location location, Map<String, String> environment, Duration stall, Duration firstPause)
+            throws IOException {
         try {
             AwsSettings settings = new AwsSettings(environment);
-Retries retries = new Retries(settings.attempts().orElse(ATTEMPTS), firstPause);
-int partBytes = Upload.partBytes(settings);
-return new Bucket(S3Clients.of(location, settings, stall, retries), location, retries, partBytes);
+            Retries retries = new Retries(settings.attempts().orElse(ATTEMPTS), firstPause);
+            int partBytes = Upload.partBytes(settings);
+            return new Bucket(S3Clients.of(location, settings, stall, retries), location, retries, partBytes);
         } catch (SdkException | IllegalArgumentException | IllegalStateException wrong) {
             throw new IOException("the settings of S3 cannot be used: " + wrong.getMessage(), wrong);
         }
@@ -127,16 +127,17 @@ return new Bucket(S3Clients.of(location, settings, stall, retries), location, re
 
     /** Begins a new object, which exists only after {@link Upload#complete}. */
     public Upload upload(String name) throws IOException {
-        return upload(name, partBytes); }
+        return upload(name, partBytes);
+    }
 
-private Upload upload(String name, int bytesOfPart) throws IOException {
-return new Upload(s3, location.bucket(), location.folder() + name, address(name), bytesOfPart);
+    private Upload upload(String name, int bytesOfPart) throws IOException {
+        return new Upload(s3, location.bucket(), location.folder() + name, address(name), bytesOfPart);
     }
 
     /** Copies a file into the folder, under its own name. */
     public void put(Path file) throws IOException {
         int bytesOfPart = Math.max(partBytes, Math.toIntExact(Math.ceilDiv(Files.size(file), Upload.PARTS_MAX)));
-try (Upload upload = upload(file.getFileName().toString(), bytesOfPart)) {
+        try (Upload upload = upload(file.getFileName().toString(), bytesOfPart)) {
             Files.copy(file, upload);
             upload.complete();
         }
@@ -156,27 +157,39 @@ try (Upload upload = upload(file.getFileName().toString(), bytesOfPart)) {
     }
 
     /** The first bytes of an object; empty if it does not exist. */
-public Optional<byte[]> read(String name, int bytesMax) throws IOException {
-Optional<InputStream> content = stream(name);
-if (content.isEmpty()) { return Optional.empty(); }
-try (InputStream in = content.get()) { return Optional.of(in.readNBytes(bytesMax)); }
-}
+    public Optional<byte[]> read(String name, int bytesMax) throws IOException {
+        Optional<InputStream> content = stream(name);
+        if (content.isEmpty()) {
+            return Optional.empty();
+        }
+        try (InputStream in = content.get()) {
+            return Optional.of(in.readNBytes(bytesMax));
+        }
+    }
 
-/** The content of an object as it arrives; empty if it does not exist. */
-public Optional<InputStream> stream(String name) throws IOException {
-try { return Optional.of(download(name)); } catch (NoSuchKeyException missing) { return Optional.empty(); }
-catch (SdkException failed) { throw failure(address(name), failed); }
-}
+    /** The content of an object as it arrives; empty if it does not exist. */
+    public Optional<InputStream> stream(String name) throws IOException {
+        try {
+            return Optional.of(download(name));
+        } catch (NoSuchKeyException missing) {
+            return Optional.empty();
+        } catch (SdkException failed) {
+            throw failure(address(name), failed);
+        }
+    }
 
-private InputStream download(String name) {
-return new ResumingDownload(address(name), retries, request(name, 0), offset -> call(name, () -> request(name, offset)));
-}
+    private InputStream download(String name) {
+        return new ResumingDownload(
+                address(name), retries, request(name, 0), offset -> call(name, () -> request(name, offset)));
+    }
 
-private ResponseInputStream<GetObjectResponse> request(String name, long offset) {
-return s3.getObject(request -> request.bucket(location.bucket()).key(location.folder() + name).range(offset == 0 ? null : "bytes=" + offset + "-"));
-}
+    private ResponseInputStream<GetObjectResponse> request(String name, long offset) {
+        return s3.getObject(request -> request.bucket(location.bucket())
+                .key(location.folder() + name)
+                .range(offset == 0 ? null : "bytes=" + offset + "-"));
+    }
 
-/** Receives the name and size of an object, and returns whether the listing continues. */
+    /** Receives the name and size of an object, and returns whether the listing continues. */
     @FunctionalInterface
     public interface KeyVisitor {
         boolean visit(String name, long bytes) throws IOException;
@@ -208,8 +221,8 @@ return s3.getObject(request -> request.bucket(location.bucket()).key(location.fo
     public void get(String name, Path file) throws IOException {
         Path part = file.resolveSibling(file.getFileName() + ".part");
         try (InputStream in = call(name, () -> download(name))) {
-Files.copy(in, part, StandardCopyOption.REPLACE_EXISTING);
-Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.copy(in, part, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(part);
         }

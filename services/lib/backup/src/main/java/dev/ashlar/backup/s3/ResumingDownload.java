@@ -1,13 +1,14 @@
 package dev.ashlar.backup.s3;
 
 import java.io.EOFException;
+import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import java.io.IOException;
-import software.amazon.awssdk.core.exception.SdkException;
+
 import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /**
  * The content of an object, which continues with a range request when its connection breaks or stalls. After a failure
@@ -24,7 +25,9 @@ final class ResumingDownload extends InputStream {
 
     /** Requests the object from an offset on. */
     @FunctionalInterface
-    interface Rest { ResponseInputStream<GetObjectResponse> from(long offset) throws IOException; }
+    interface Rest {
+        ResponseInputStream<GetObjectResponse> from(long offset) throws IOException;
+    }
 
     ResumingDownload(String address, Retries retries, ResponseInputStream<GetObjectResponse> body, Rest rest) {
         this.address = address;
@@ -43,11 +46,16 @@ final class ResumingDownload extends InputStream {
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         for (int attempt = 1; failure.isEmpty(); attempt++) {
-            try { return length == 0 ? 0 : readBody(into, offset, length); }
-            catch (IOException | SdkException broken) {
+            try {
+                return length == 0 ? 0 : readBody(into, offset, length);
+            } catch (IOException | SdkException broken) {
                 body.abort();
-                failure = attempt < retries.attempts() ? resume(attempt + 1)
-                    : Optional.of(new IOException(address + ": the download broke " + attempt + " times at byte " + position + ": " + broken.getMessage(), broken));
+                failure = attempt < retries.attempts()
+                        ? resume(attempt + 1)
+                        : Optional.of(new IOException(
+                                address + ": the download broke " + attempt + " times at byte " + position + ": "
+                                        + broken.getMessage(),
+                                broken));
             }
         }
         throw failure.get();
@@ -56,9 +64,13 @@ final class ResumingDownload extends InputStream {
     private int readBody(byte[] into, int offset, int length) throws IOException {
         // A chunked body has no length, and fails by itself when it is cut.
         boolean hasLength = first.contentLength() != null;
-        if (hasLength && position == first.contentLength()) { return -1; }
+        if (hasLength && position == first.contentLength()) {
+            return -1;
+        }
         int count = body.read(into, offset, length);
-        if (count < 0 && hasLength) { throw new EOFException("the connection was closed"); }
+        if (count < 0 && hasLength) {
+            throw new EOFException("the connection was closed");
+        }
         position += Math.max(0, count);
         return count;
     }
@@ -68,14 +80,19 @@ final class ResumingDownload extends InputStream {
         try {
             retries.pauseBefore(attempt);
             body = rest.from(position);
-        } catch (IOException failed) { return Optional.of(failed); }
+        } catch (IOException failed) {
+            return Optional.of(failed);
+        }
         if (!Objects.equals(body.response().eTag(), first.eTag())) {
             return Optional.of(new IOException(address + " was replaced during its download"));
         }
         return position == 0 || String.valueOf(body.response().contentRange()).startsWith("bytes " + position + "-")
-            ? Optional.empty() : Optional.of(new IOException(address + ": the download broke, and the server ignores range requests"));
+                ? Optional.empty()
+                : Optional.of(new IOException(address + ": the download broke, and the server ignores range requests"));
     }
 
     @Override
-    public void close() throws IOException { body.close(); }
+    public void close() throws IOException {
+        body.close();
+    }
 }

@@ -1,13 +1,13 @@
 package dev.ashlar.backup.s3;
 
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Set;
-import software.amazon.awssdk.services.s3.model.S3Exception;
-import java.io.InterruptedIOException;
+
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.retries.api.RetryStrategy;
-
+import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
  * The retry policy for S3: which failures may pass, and how long they are retried. The codes are those of S3's list of
@@ -41,20 +41,29 @@ record Retries(int attempts, Duration firstPause) {
                 .build();
     }
 
-    private BackoffStrategy backoff() { return BackoffStrategy.exponentialDelayHalfJitter(firstPause, PAUSE_MAX); }
+    private BackoffStrategy backoff() {
+        return BackoffStrategy.exponentialDelayHalfJitter(firstPause, PAUSE_MAX);
+    }
 
     /** Waits before an attempt. The first one has the number 1. */
     void pauseBefore(int attempt) throws InterruptedIOException {
-        try { Thread.sleep(backoff().computeDelay(attempt)); } catch (InterruptedException interrupted) {
+        try {
+            Thread.sleep(backoff().computeDelay(attempt));
+        } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the download was interrupted");
         }
     }
 
-    static boolean isDenied(Throwable failure) { return matches(failure, DENIED_STATUSES, DENIED_CODES); }
+    static boolean isDenied(Throwable failure) {
+        return matches(failure, DENIED_STATUSES, DENIED_CODES);
+    }
 
     private static boolean matches(Throwable failure, Set<Integer> statuses, Set<String> codes) {
-        return failure instanceof S3Exception refused && (statuses.contains(refused.statusCode())
-           || (refused.awsErrorDetails() != null && codes.contains(String.valueOf(refused.awsErrorDetails().errorCode()))));
+        return failure instanceof S3Exception refused
+                && (statuses.contains(refused.statusCode())
+                        || (refused.awsErrorDetails() != null
+                                && codes.contains(
+                                        String.valueOf(refused.awsErrorDetails().errorCode()))));
     }
 }

@@ -3,7 +3,6 @@ package dev.ashlar.backup.s3;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -11,13 +10,11 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Builds a client of the AWS SDK from environment variables and the AWS profile. */
 final class S3Clients {
@@ -25,7 +22,7 @@ final class S3Clients {
 
     /** @param stall how long a response may send nothing before its request is retried */
     static S3Client of(S3Location location, AwsSettings settings, Duration stall, Retries retries) throws IOException {
-Optional<URI> server = location.server().isPresent() ? location.server() : settings.endpoint();
+        Optional<URI> server = location.server().isPresent() ? location.server() : settings.endpoint();
         S3ClientBuilder client = S3Client.builder()
                 .region(Region.of(settings.setting("region", "AWS_REGION", "AWS_DEFAULT_REGION")
                         .orElse("us-east-1")))
@@ -38,8 +35,9 @@ Optional<URI> server = location.server().isPresent() ? location.server() : setti
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
                 .overrideConfiguration(all -> all.defaultProfileName(settings.profile())
-                        .addExecutionInterceptor(new RetryableBodies()).retryStrategy(retries.strategy()));
-return server.isPresent()
+                        .addExecutionInterceptor(new RetryableBodies())
+                        .retryStrategy(retries.strategy()));
+        return server.isPresent()
                 ? client.endpointOverride(server.get()).build()
                 : client.crossRegionAccessEnabled(true).build();
     }

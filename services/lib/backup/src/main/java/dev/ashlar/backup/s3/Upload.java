@@ -1,20 +1,19 @@
 package dev.ashlar.backup.s3;
 
-import java.util.UUID;
-import java.util.Map;
-import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
@@ -23,19 +22,19 @@ import software.amazon.awssdk.utils.Md5Utils;
  */
 public final class Upload extends OutputStream {
     /** The limit of Amazon's S3. */
-static final int PARTS_MAX = 10_000;
+    static final int PARTS_MAX = 10_000;
 
-/** Cloudflare R2 requires parts of one size. Scaleway allows 1,000 parts, which hold 15.6 GiB. */
-private static final String PART_MIB = "16";
+    /** Cloudflare R2 requires parts of one size. Scaleway allows 1,000 parts, which hold 15.6 GiB. */
+    private static final String PART_MIB = "16";
 
-private static final String PART_VARIABLE = "ASHLAR_S3_PART_MIB";
-private static final int PART_MIB_MIN = 5;
-private static final int PART_MIB_MAX = 1_024;
+    private static final String PART_VARIABLE = "ASHLAR_S3_PART_MIB";
+    private static final int PART_MIB_MIN = 5;
+    private static final int PART_MIB_MAX = 1_024;
 
-/** Metadata that tells the object of this upload from an earlier one with the same key. */
-private static final String MARKER = "ashlar-upload";
+    /** Metadata that tells the object of this upload from an earlier one with the same key. */
+    private static final String MARKER = "ashlar-upload";
 
-/** The socket timeout applies to reads alone; this one ends an attempt whose server stopped reading. */
+    /** The socket timeout applies to reads alone; this one ends an attempt whose server stopped reading. */
     private static final Duration PART_TIMEOUT = Duration.ofMinutes(5);
 
     /** Shorter than the grace period of a pod. */
@@ -51,7 +50,7 @@ private static final String MARKER = "ashlar-upload";
     private final List<CompletedPart> parts = new ArrayList<>();
     private final Thread atExit = new Thread(this::abortAtExit, "abort-upload");
     private final String marker = UUID.randomUUID().toString();
-private final byte[] part;
+    private final byte[] part;
     private int filled;
     private volatile boolean ended;
 
@@ -60,10 +59,12 @@ private final byte[] part;
         this.bucket = bucket;
         this.key = key;
         this.address = address;
-this.part = new byte[partBytes];
+        this.part = new byte[partBytes];
         try {
-            this.id = s3.createMultipartUpload(
-                            request -> request.bucket(bucket).key(key).contentType(MEDIA_TYPE).metadata(Map.of(MARKER, marker)))
+            this.id = s3.createMultipartUpload(request -> request.bucket(bucket)
+                            .key(key)
+                            .contentType(MEDIA_TYPE)
+                            .metadata(Map.of(MARKER, marker)))
                     .uploadId();
         } catch (SdkException failed) {
             throw Bucket.failure(address, failed);
@@ -71,12 +72,15 @@ this.part = new byte[partBytes];
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-static int partBytes(AwsSettings settings) throws IOException {
-String text = settings.variable(PART_VARIABLE).orElse(PART_MIB);
-int mib = text.matches("\\d{1,4}") ? Integer.parseInt(text) : 0;
-if (mib < PART_MIB_MIN || mib > PART_MIB_MAX) { throw new IOException(PART_VARIABLE + " must be from " + PART_MIB_MIN + " to " + PART_MIB_MAX + ": " + text); }
-return mib << 20;
-}
+    static int partBytes(AwsSettings settings) throws IOException {
+        String text = settings.variable(PART_VARIABLE).orElse(PART_MIB);
+        int mib = text.matches("\\d{1,4}") ? Integer.parseInt(text) : 0;
+        if (mib < PART_MIB_MIN || mib > PART_MIB_MAX) {
+            throw new IOException(
+                    PART_VARIABLE + " must be from " + PART_MIB_MIN + " to " + PART_MIB_MAX + ": " + text);
+        }
+        return mib << 20;
+    }
 
     @Override
     public void write(int one) throws IOException {
@@ -102,22 +106,29 @@ return mib << 20;
         try {
             s3.completeMultipartUpload(request ->
                     request.bucket(bucket).key(key).uploadId(id).multipartUpload(upload -> upload.parts(parts)));
-            } catch (SdkException failed) {
-if (!isComplete()) { throw Bucket.failure(address, failed); }
-}
-ended = true;
-}
+        } catch (SdkException failed) {
+            if (!isComplete()) {
+                throw Bucket.failure(address, failed);
+            }
+        }
+        ended = true;
+    }
 
-/** When the response to the completion is lost, its retry gets NoSuchUpload although the object exists. */
-private boolean isComplete() {
-try { return s3.headObject(request -> request.bucket(bucket).key(key)).metadata().containsValue(marker); }
-catch (SdkException unknown) { return false; }
-}
+    /** When the response to the completion is lost, its retry gets NoSuchUpload although the object exists. */
+    private boolean isComplete() {
+        try {
+            return s3.headObject(request -> request.bucket(bucket).key(key))
+                    .metadata()
+                    .containsValue(marker);
+        } catch (SdkException unknown) {
+            return false;
+        }
+    }
 
-private void send() throws IOException {
-int number = parts.size() + 1;
-String md5 = Md5Utils.md5AsBase64(new ByteArrayInputStream(part, 0, filled));
-try {
+    private void send() throws IOException {
+        int number = parts.size() + 1;
+        String md5 = Md5Utils.md5AsBase64(new ByteArrayInputStream(part, 0, filled));
+        try {
             String tag = s3.uploadPart(
                             request -> request.bucket(bucket)
                                     .key(key)
@@ -130,10 +141,16 @@ try {
                     .eTag();
             parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
         } catch (SdkException failed) {
-            throw Bucket.failure(number == 1 ? address : address + ", part " + number + " with " + PART_VARIABLE + "=" + (part.length >> 20), failed); }
-filled = 0; }
+            throw Bucket.failure(
+                    number == 1
+                            ? address
+                            : address + ", part " + number + " with " + PART_VARIABLE + "=" + (part.length >> 20),
+                    failed);
+        }
+        filled = 0;
+    }
 
-@Override
+    @Override
     public void close() throws IOException {
         try {
             abort();
@@ -163,8 +180,8 @@ filled = 0; }
                         .uploadId(id)
                         .overrideConfiguration(limits -> limits.apiCallTimeout(ABORT_TIMEOUT)));
             } catch (NoSuchUploadException gone) {
-// An earlier attempt has aborted the upload, and its response was lost.
-} catch (SdkException failed) {
+                // An earlier attempt has aborted the upload, and its response was lost.
+            } catch (SdkException failed) {
                 throw Bucket.failure(address, failed);
             }
         }

@@ -1,10 +1,7 @@
 package dev.ashlar.backup.archiver;
 
-import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.io.InputStream;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.backup.FakeS3;
@@ -47,8 +47,8 @@ class ShipperTest {
 
     private Duration interval = Duration.ofHours(1);
     private Archive archive;
-private long nanos;
-private long baseAfterBytes = Long.MAX_VALUE;
+    private long nanos;
+    private long baseAfterBytes = Long.MAX_VALUE;
 
     /** One run of the archiver. */
     private final class Run {
@@ -56,9 +56,20 @@ private long baseAfterBytes = Long.MAX_VALUE;
         final ArchiverState state = new ArchiverState();
         final Notes notes = new Notes(lines::add, "shipping");
         final Shipper shipper = new Shipper(source, cuts, archive, state, interval, notes, () -> nanos);
-final Maintenance maintenance = new Maintenance(source, archive, state, new ArchiverSettings(Duration.ofSeconds(10), Duration.ofDays(1), baseAfterBytes, Duration.ofDays(7), new InetSocketAddress(0)), notes, () -> nanos);
+        final Maintenance maintenance = new Maintenance(
+                source,
+                archive,
+                state,
+                new ArchiverSettings(
+                        Duration.ofSeconds(10),
+                        Duration.ofDays(1),
+                        baseAfterBytes,
+                        Duration.ofDays(7),
+                        new InetSocketAddress(0)),
+                notes,
+                () -> nanos);
 
-Run poll() {
+        Run poll() {
             nowMs += 1_000;
             cuts.add(new CutQueue.Polled(
                     source.clusterId, new Cut(nowMs - 5, nowMs, List.of(source.mark(source.clusterId, 0)))));
@@ -272,117 +283,122 @@ Run poll() {
     }
 
     @ParameterizedTest
-@CsvSource({"list, 403, AccessDenied", "put, 403, AccessDenied", "put, 400, ExpiredToken"})
-void onlyALastingRefusalOfTheCredentialsEndsTheProcess(String operation, int status, String code) throws Exception {
-refuse(operation, status, code);
-Run run = new Run().write();
+    @CsvSource({"list, 403, AccessDenied", "put, 403, AccessDenied", "put, 400, ExpiredToken"})
+    void onlyALastingRefusalOfTheCredentialsEndsTheProcess(String operation, int status, String code) throws Exception {
+        refuse(operation, status, code);
+        Run run = new Run().write();
 
-nanos += TimeUnit.SECONDS.toNanos(11);
+        nanos += TimeUnit.SECONDS.toNanos(11);
 
-assertThatThrownBy(run::write).isInstanceOf(Worker.FatalException.class).hasMessageContaining(code);
-}
+        assertThatThrownBy(run::write).isInstanceOf(Worker.FatalException.class).hasMessageContaining(code);
+    }
 
-@Test
-void refusalsWithASuccessBetweenThemDoNotAddUp() throws Exception {
-Run run = new Run().write().maintain();
+    @Test
+    void refusalsWithASuccessBetweenThemDoNotAddUp() throws Exception {
+        Run run = new Run().write().maintain();
 
-for (String entry : List.of("a", "b")) {
-s3.faults.put("put", FakeS3.error(403, "AccessDenied"));
-run.write(entry).write();
-nanos += TimeUnit.MINUTES.toNanos(1);
-}
+        for (String entry : List.of("a", "b")) {
+            s3.faults.put("put", FakeS3.error(403, "AccessDenied"));
+            run.write(entry).write();
+            nanos += TimeUnit.MINUTES.toNanos(1);
+        }
 
-assertThat(replayed()).containsExactly("in the base", "a", "b");
-}
+        assertThat(replayed()).containsExactly("in the base", "a", "b");
+    }
 
-private void refuse(String operation, int status, String code) {
-s3.chaos = asked -> Optional.of(FakeS3.error(status, code)).filter(_ -> asked.equals(operation));
-}
+    private void refuse(String operation, int status, String code) {
+        s3.chaos = asked -> Optional.of(FakeS3.error(status, code)).filter(_ -> asked.equals(operation));
+    }
 
-private long bases() { return s3.objects.keySet().stream().filter(key -> key.contains("/bases/")).count(); }
+    private long bases() {
+        return s3.objects.keySet().stream()
+                .filter(key -> key.contains("/bases/"))
+                .count();
+    }
 
-@Test
-void failingBasesAreReportedUntilOneSucceeds() throws Exception {
-Run run = new Run().write().maintain();
-nowMs += Duration.ofDays(1).toMillis();
-refuse("part", 400, "InvalidArgument");
+    @Test
+    void failingBasesAreReportedUntilOneSucceeds() throws Exception {
+        Run run = new Run().write().maintain();
+        nowMs += Duration.ofDays(1).toMillis();
+        refuse("part", 400, "InvalidArgument");
 
-assertThat(run.write("a").maintain().state.status().warnings()).containsExactly("base_failing");
+        assertThat(run.write("a").maintain().state.status().warnings()).containsExactly("base_failing");
 
-s3.chaos = _ -> Optional.empty();
-assertThat(run.maintain().state.status().warnings()).isEmpty();
-}
+        s3.chaos = _ -> Optional.empty();
+        assertThat(run.maintain().state.status().warnings()).isEmpty();
+    }
 
-@Test
-void aMissingPermissionToDeleteIsReported() throws Exception {
-Run run = new Run().write().maintain();
-source.released = 2;
-nowMs += Duration.ofDays(9).toMillis();
-run.write("lost", "a").write().maintain();
-refuse("delete", 403, "AccessDenied");
+    @Test
+    void aMissingPermissionToDeleteIsReported() throws Exception {
+        Run run = new Run().write().maintain();
+        source.released = 2;
+        nowMs += Duration.ofDays(9).toMillis();
+        run.write("lost", "a").write().maintain();
+        refuse("delete", 403, "AccessDenied");
 
-nanos += TimeUnit.MINUTES.toNanos(1);
-assertThat(run.maintain().state.status().warnings()).containsExactly("expiry_failing");
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        assertThat(run.maintain().state.status().warnings()).containsExactly("expiry_failing");
 
-s3.chaos = _ -> Optional.empty();
-nanos += TimeUnit.MINUTES.toNanos(5);
-assertThat(run.maintain().state.status().warnings()).isEmpty();
-}
+        s3.chaos = _ -> Optional.empty();
+        nanos += TimeUnit.MINUTES.toNanos(5);
+        assertThat(run.maintain().state.status().warnings()).isEmpty();
+    }
 
-@ParameterizedTest
-@ValueSource(strings = {"/", "/bases/", "/checkpoints/"})
-void aDeletedBaseIsReportedWithinAMinuteAndReplaced(String deleted) throws Exception {
-Run run = new Run().write();
-nanos += TimeUnit.MINUTES.toNanos(1);
-run.maintain();
-s3.objects.keySet().removeIf(key -> key.contains(deleted));
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/bases/", "/checkpoints/"})
+    void aDeletedBaseIsReportedWithinAMinuteAndReplaced(String deleted) throws Exception {
+        Run run = new Run().write();
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        run.maintain();
+        s3.objects.keySet().removeIf(key -> key.contains(deleted));
 
-nanos += TimeUnit.MINUTES.toNanos(1);
-run.maintenance.step();
+        nanos += TimeUnit.MINUTES.toNanos(1);
+        run.maintenance.step();
 
-assertThat(run.state.status().toMs()).isZero();
-assertThat(run.state.status().warnings()).containsExactly("base_missing");
-assertThat(lines).anyMatch(line -> line.contains("is missing in"));
-assertThat(run.write().maintain().write("a").state.status().warnings()).isEmpty();
-assertThat(replayed()).containsExactly("in the base", "a");
-}
+        assertThat(run.state.status().toMs()).isZero();
+        assertThat(run.state.status().warnings()).containsExactly("base_missing");
+        assertThat(lines).anyMatch(line -> line.contains("is missing in"));
+        assertThat(run.write().maintain().write("a").state.status().warnings()).isEmpty();
+        assertThat(replayed()).containsExactly("in the base", "a");
+    }
 
-@Test
-void theVolumeOfTheLogCausesABaseAlsoAcrossARestart() throws Exception {
-baseAfterBytes = 25_000;
-String entry = "x".repeat(10_000);
-new Run().write().maintain().write(entry).maintain();
-Run next = new Run().write(entry).maintain();
-assertThat(bases()).isEqualTo(1);
+    @Test
+    void theVolumeOfTheLogCausesABaseAlsoAcrossARestart() throws Exception {
+        baseAfterBytes = 25_000;
+        String entry = "x".repeat(10_000);
+        new Run().write().maintain().write(entry).maintain();
+        Run next = new Run().write(entry).maintain();
+        assertThat(bases()).isEqualTo(1);
 
-next.write(entry).maintain().write(entry).maintain();
+        next.write(entry).maintain().write(entry).maintain();
 
-assertThat(bases()).isEqualTo(2);
-}
+        assertThat(bases()).isEqualTo(2);
+    }
 
-@ParameterizedTest
-@ValueSource(booleans = {true, false})
-void aDamagedBaseFallsBackToTheOlderOne(boolean inManifest) throws Exception {
-baseAfterBytes = 1;
-new Run().write().maintain().write("a").maintain().write("b");
-RecoveryTarget target = RecoveryTarget.of(archive.catalog(), "latest", Optional.empty());
-Consumer<ObjectName.Base> damage = base -> s3.objects.get("team a/" + (inManifest ? base : base.checkpoint(0)).key())[0] ^= 1;
-List<ObjectName.Base> used = new ArrayList<>();
-RecoveryTarget.Attempt attempt = from -> {
-archive.read(from.base().checkpoint(0), archive.read(from.base()).getFirst(), InputStream::read);
-used.add(from.base());
-};
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDamagedBaseFallsBackToTheOlderOne(boolean inManifest) throws Exception {
+        baseAfterBytes = 1;
+        new Run().write().maintain().write("a").maintain().write("b");
+        RecoveryTarget target = RecoveryTarget.of(archive.catalog(), "latest", Optional.empty());
+        Consumer<ObjectName.Base> damage =
+                base -> s3.objects.get("team a/" + (inManifest ? base : base.checkpoint(0)).key())[0] ^= 1;
+        List<ObjectName.Base> used = new ArrayList<>();
+        RecoveryTarget.Attempt attempt = from -> {
+            archive.read(from.base().checkpoint(0), archive.read(from.base()).getFirst(), InputStream::read);
+            used.add(from.base());
+        };
 
-damage.accept(target.base());
-target.recover(attempt, lines::add);
+        damage.accept(target.base());
+        target.recover(attempt, lines::add);
 
-assertThat(used).containsExactly(target.bases().get(1));
-assertThat(lines.getLast()).contains("is damaged", "starts again");
-damage.accept(used.getFirst());
-assertThatThrownBy(() -> target.recover(attempt, lines::add)).hasMessageContaining("is damaged");
-}
+        assertThat(used).containsExactly(target.bases().get(1));
+        assertThat(lines.getLast()).contains("is damaged", "starts again");
+        damage.accept(used.getFirst());
+        assertThatThrownBy(() -> target.recover(attempt, lines::add)).hasMessageContaining("is damaged");
+    }
 
-@Test
+    @Test
     void expiredObjectsAreDeletedFromTheBucket() throws Exception {
         Run run = new Run().write().maintain();
         ObjectName.Log first = run.state.lastUpload().orElseThrow();

@@ -1,8 +1,5 @@
 package dev.ashlar.backup.archiver;
 
-import dev.ashlar.backup.archive.ObjectName;
-import dev.ashlar.backup.archive.Chain;
-import dev.ashlar.common.cluster.ArchiveWarning;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -22,10 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.backup.FakeS3;
+import dev.ashlar.backup.archive.Chain;
 import dev.ashlar.backup.archive.Mark;
+import dev.ashlar.backup.archive.ObjectName;
 import dev.ashlar.backup.archive.Position;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.cluster.ArchiveWarning;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,8 +37,8 @@ class StoreClientTest {
     private final Map<Integer, Integer> statuses = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<Integer, Long> clocksAheadMs = new ConcurrentHashMap<>();
-private volatile String warnings;
-private StoreClient client;
+    private volatile String warnings;
+    private StoreClient client;
 
     private String address(int store) {
         return "127.0.0.1:" + stores.get(store).getAddress().getPort();
@@ -55,8 +55,13 @@ private StoreClient client;
                 requests.add(store + " " + exchange.getRequestHeaders().getFirst("Authorization"));
                 exchange.getResponseHeaders().set("Ashlar-Leader", address(2));
                 warnings = exchange.getRequestHeaders().getFirst(ArchiveWarning.HEADER);
-if (clocksAheadMs.containsKey(store)) { exchange.getResponseHeaders().set(ArchiveWarning.CLOCK_HEADER, Long.toString(System.currentTimeMillis() + clocksAheadMs.get(store))); }
-exchange.sendResponseHeaders(statuses.get(store), 0);
+                if (clocksAheadMs.containsKey(store)) {
+                    exchange.getResponseHeaders()
+                            .set(
+                                    ArchiveWarning.CLOCK_HEADER,
+                                    Long.toString(System.currentTimeMillis() + clocksAheadMs.get(store)));
+                }
+                exchange.sendResponseHeaders(statuses.get(store), 0);
                 exchange.getResponseBody().write(MARK.encode());
                 exchange.close();
             });
@@ -119,21 +124,21 @@ exchange.sendResponseHeaders(statuses.get(store), 0);
         assertThatThrownBy(() -> client.mark("c", 0)).isInstanceOf(Source.DeniedException.class);
     }
 
-/** The third store is of release 0.3.0, and sends no time. */
-@ParameterizedTest
-@CsvSource({"90000, 90000, s behind", "-90000, -90000, s ahead", "90000, 0, ''", "1500, 1500, ''"})
-void aClockThatDiffersFromAllStoresIsLoggedAndReported(long firstMs, long secondMs, String logged) {
-statuses.putAll(Map.of(0, 200, 1, 200, 2, 200));
-clocksAheadMs.putAll(Map.of(0, firstMs, 1, secondMs));
-ArchiverState state = new ArchiverState();
-state.uploaded(new ObjectName.Log(new Chain("c", 1, 0), 0, 1, 1, "id"), 0);
-List<String> lines = new ArrayList<>();
-Reporter reporter = new Reporter(client, state, new Notes(lines::add, "reporting"));
+    /** The third store is of release 0.3.0, and sends no time. */
+    @ParameterizedTest
+    @CsvSource({"90000, 90000, s behind", "-90000, -90000, s ahead", "90000, 0, ''", "1500, 1500, ''"})
+    void aClockThatDiffersFromAllStoresIsLoggedAndReported(long firstMs, long secondMs, String logged) {
+        statuses.putAll(Map.of(0, 200, 1, 200, 2, 200));
+        clocksAheadMs.putAll(Map.of(0, firstMs, 1, secondMs));
+        ArchiverState state = new ArchiverState();
+        state.uploaded(new ObjectName.Log(new Chain("c", 1, 0), 0, 1, 1, "id"), 0);
+        List<String> lines = new ArrayList<>();
+        Reporter reporter = new Reporter(client, state, new Notes(lines::add, "reporting"));
 
-reporter.step();
-reporter.step();
+        reporter.step();
+        reporter.step();
 
-assertThat(lines).hasSize(logged.isEmpty() ? 0 : 1).allMatch(line -> line.contains(logged));
-assertThat(warnings).isEqualTo(logged.isEmpty() ? "base_missing" : "base_missing,clock_skew");
-}
+        assertThat(lines).hasSize(logged.isEmpty() ? 0 : 1).allMatch(line -> line.contains(logged));
+        assertThat(warnings).isEqualTo(logged.isEmpty() ? "base_missing" : "base_missing,clock_skew");
+    }
 }

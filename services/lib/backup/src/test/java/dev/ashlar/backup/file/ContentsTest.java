@@ -1,7 +1,5 @@
 package dev.ashlar.backup.file;
 
-import dev.ashlar.backup.Samples;
-import dev.ashlar.common.backup.BackupItem;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.backup.Samples;
 import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ShardSection;
 
@@ -39,13 +39,19 @@ class ContentsTest {
         assertThat(log.toString(StandardCharsets.UTF_8)).contains("verify: done, 1 key, 0.5 MB");
     }
 
-@Test
-void theLastLineCountsTheKeysOfAllKeyspaces() throws IOException {
-ByteArrayOutputStream log = new ByteArrayOutputStream();
-byte[] file = Samples.backup(Samples.item("a", "1"), BackupItem.keyspace("team", 0, 0), Samples.keyRow("b", "2", 0), Samples.revisionRow(9));
+    @Test
+    void theLastLineCountsTheKeysOfAllKeyspaces() throws IOException {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        byte[] file = Samples.backup(
+                Samples.item("a", "1"),
+                BackupItem.keyspace("team", 0, 0),
+                Samples.keyRow("b", "2", 0),
+                Samples.revisionRow(9));
 
-Contents.verify(new ByteArrayInputStream(file), Progress.inLog(new PrintStream(log, true, StandardCharsets.UTF_8), "verify"));
+        Contents.verify(
+                new ByteArrayInputStream(file),
+                Progress.inLog(new PrintStream(log, true, StandardCharsets.UTF_8), "verify"));
 
-assertThat(log.toString(StandardCharsets.UTF_8)).contains("verify: done, 2 keys");
-}
+        assertThat(log.toString(StandardCharsets.UTF_8)).contains("verify: done, 2 keys");
+    }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.backup.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.backup.FakeS3;
+import dev.ashlar.backup.Samples;
 import dev.ashlar.backup.s3.Bucket;
 
 import static dev.ashlar.backup.Samples.backup;
@@ -60,15 +60,15 @@ class BucketCopiesTest {
     }
 
     @Test
-void aPartialBackupDisplacesNoCompleteOne() throws IOException {
-s3.objects.put("team a/ashlar-9.backup", Samples.partialBackup(9));
+    void aPartialBackupDisplacesNoCompleteOne() throws IOException {
+        s3.objects.put("team a/ashlar-9.backup", Samples.partialBackup(9));
 
-update(1, 1);
+        update(1, 1);
 
-assertThat(names()).containsExactly("ashlar-1.backup", "ashlar-9.backup");
-}
+        assertThat(names()).containsExactly("ashlar-1.backup", "ashlar-9.backup");
+    }
 
-private void update(int keep, int... times) throws IOException {
+    private void update(int keep, int... times) throws IOException {
         for (int time : times) {
             Files.write(volume.resolve("ashlar-" + time + ".backup"), backup(time));
         }

@@ -258,18 +258,19 @@ class RestoreJobTest {
     }
 
     @Test
-void aPartialBackupIsRestoredOnlyByItsName() throws IOException {
-Path partial = Files.write(directory.resolve("ashlar-9.backup"), Samples.partialBackup(9, item("a", "partial")));
+    void aPartialBackupIsRestoredOnlyByItsName() throws IOException {
+        Path partial =
+                Files.write(directory.resolve("ashlar-9.backup"), Samples.partialBackup(9, item("a", "partial")));
 
-assertThat(run(directory)).isZero();
-assertThat(keys).containsEntry("a", "1");
+        assertThat(run(directory)).isZero();
+        assertThat(keys).containsEntry("a", "1");
 
-keys.clear();
-assertThat(run(partial)).isZero();
-assertThat(keys).containsEntry("a", "partial");
-}
+        keys.clear();
+        assertThat(run(partial)).isZero();
+        assertThat(keys).containsEntry("a", "partial");
+    }
 
-private int run(Path path) {
+    private int run(Path path) {
         return run(path, "20");
     }
 

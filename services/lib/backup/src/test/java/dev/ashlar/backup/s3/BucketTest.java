@@ -1,19 +1,18 @@
 package dev.ashlar.backup.s3;
 
-import com.sun.net.httpserver.HttpExchange;
-import java.util.Arrays;
-import java.io.InputStream;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 
+import com.sun.net.httpserver.HttpExchange;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +25,7 @@ import dev.ashlar.backup.file.StoredBackup;
 
 import static dev.ashlar.backup.Samples.backup;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class BucketTest {
@@ -58,7 +58,10 @@ class BucketTest {
     @ParameterizedTest
     @CsvSource({
         "part, 400, RequestTimeout",
-        "part, 400, BadDigest", "part, 400, IncompleteBody", "complete, 409, OperationAborted","part, 429, TooManyRequests",
+        "part, 400, BadDigest",
+        "part, 400, IncompleteBody",
+        "complete, 409, OperationAborted",
+        "part, 429, TooManyRequests",
         "part, 307, TemporaryRedirect",
         "complete, 200, InternalError",
         "create, 503, SlowDown"
@@ -91,7 +94,7 @@ class BucketTest {
         s3.objects.put("team a/a.backup", SAVED);
         s3.faults.put("get", exchange -> {
             exchange.getResponseHeaders().set("ETag", Integer.toString(Arrays.hashCode(SAVED)));
-exchange.sendResponseHeaders(200, SAVED.length);
+            exchange.sendResponseHeaders(200, SAVED.length);
             exchange.getResponseBody().write(SAVED[0]);
             exchange.getResponseBody().flush();
         });
@@ -170,87 +173,119 @@ exchange.sendResponseHeaders(200, SAVED.length);
     }
 
     /** Each kind of fault meets each kind of request. The seed chooses the content, and where and how often faults occur. */
-@ParameterizedTest
-@ValueSource(strings = {"list", "put", "create", "part", "complete", "abort", "delete", "head", "header", "get", "rest"})
-void everyRequestSurvivesEveryPassingFault(String operation) throws IOException {
-long seed = Long.getLong("ashlar.s3.seed", 1);
-Random random = new Random(seed + operation.hashCode());
-byte[] content = new byte[20_000];
-random.nextBytes(content);
-List<FakeS3.Fault> kinds = List.of(new FakeS3.Cut(0), new FakeS3.Cut(random.nextDouble()), HttpExchange::close,
- FakeS3.error(500, "InternalError"), FakeS3.error(503, "SlowDown"), FakeS3.error(429, "TooManyRequests"), FakeS3.error(408, "RequestTimeout"), FakeS3.error(307, "TemporaryRedirect"), exchange -> FakeS3.send(exchange, 502, "<html>Bad Gateway"));
-settings.put("ASHLAR_S3_PART_MIB", "5");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"list", "put", "create", "part", "complete", "abort", "delete", "head", "header", "get", "rest"})
+    void everyRequestSurvivesEveryPassingFault(String operation) throws IOException {
+        long seed = Long.getLong("ashlar.s3.seed", 1);
+        Random random = new Random(seed + operation.hashCode());
+        byte[] content = new byte[20_000];
+        random.nextBytes(content);
+        List<FakeS3.Fault> kinds = List.of(
+                new FakeS3.Cut(0),
+                new FakeS3.Cut(random.nextDouble()),
+                HttpExchange::close,
+                FakeS3.error(500, "InternalError"),
+                FakeS3.error(503, "SlowDown"),
+                FakeS3.error(429, "TooManyRequests"),
+                FakeS3.error(408, "RequestTimeout"),
+                FakeS3.error(307, "TemporaryRedirect"),
+                exchange -> FakeS3.send(exchange, 502, "<html>Bad Gateway"));
+        settings.put("ASHLAR_S3_PART_MIB", "5");
 
-try (Bucket bucket = open()) {
-for (FakeS3.Fault kind : kinds) {
-AtomicInteger left = new AtomicInteger(1 + random.nextInt(3));
-int planned = left.get();
-s3.chaos = asked -> asked.equals(operation) && left.getAndDecrement() > 0 ? Optional.of(kind) : Optional.empty();
+        try (Bucket bucket = open()) {
+            for (FakeS3.Fault kind : kinds) {
+                AtomicInteger left = new AtomicInteger(1 + random.nextInt(3));
+                int planned = left.get();
+                s3.chaos = asked ->
+                        asked.equals(operation) && left.getAndDecrement() > 0 ? Optional.of(kind) : Optional.empty();
 
-assertThatCode(() -> use(bucket, operation, content)).as("seed %d, fault %d", seed, kinds.indexOf(kind)).doesNotThrowAnyException();
-assertThat(left).hasValueLessThan(planned);
-}}
-}
+                assertThatCode(() -> use(bucket, operation, content))
+                        .as("seed %d, fault %d", seed, kinds.indexOf(kind))
+                        .doesNotThrowAnyException();
+                assertThat(left).hasValueLessThan(planned);
+            }
+        }
+    }
 
-/** Makes a request of one kind, and checks its result. */
-private void use(Bucket bucket, String operation, byte[] content) throws IOException {
-s3.objects.clear();
-s3.objects.putAll(Map.of("team a/old", content, "team a/a.backup", backup(7)));
-switch (operation) {
-case "list", "header" -> assertThat(bucket.list()).containsExactly(new StoredBackup("a.backup", 7, false));
-case "head" -> assertThat(bucket.exists("old")).isTrue();
-case "abort" -> bucket.upload("new").close();
-case "delete" -> { bucket.delete("old"); assertThat(s3.objects).hasSize(1); }
-case "get" -> assertThat(bucket.read("old", 1 << 20).orElseThrow()).isEqualTo(content);
-case "rest" -> { s3.faults.put("get", new FakeS3.Cut(0.5)); bucket.get("old", directory.resolve("copy")); assertThat(directory.resolve("copy")).hasBinaryContent(content); }
-case "put" -> { bucket.put("new", content); assertThat(s3.objects.get("team a/new")).isEqualTo(content); }
-default -> { bucket.put(Files.write(directory.resolve("new"), content)); assertThat(s3.objects.get("team a/new")).isEqualTo(content); }
-}
-assertThat(s3.uploads).isEmpty();
-}
+    /** Makes a request of one kind, and checks its result. */
+    private void use(Bucket bucket, String operation, byte[] content) throws IOException {
+        s3.objects.clear();
+        s3.objects.putAll(Map.of("team a/old", content, "team a/a.backup", backup(7)));
+        switch (operation) {
+            case "list", "header" -> assertThat(bucket.list()).containsExactly(new StoredBackup("a.backup", 7, false));
+            case "head" -> assertThat(bucket.exists("old")).isTrue();
+            case "abort" -> bucket.upload("new").close();
+            case "delete" -> {
+                bucket.delete("old");
+                assertThat(s3.objects).hasSize(1);
+            }
+            case "get" -> assertThat(bucket.read("old", 1 << 20).orElseThrow()).isEqualTo(content);
+            case "rest" -> {
+                s3.faults.put("get", new FakeS3.Cut(0.5));
+                bucket.get("old", directory.resolve("copy"));
+                assertThat(directory.resolve("copy")).hasBinaryContent(content);
+            }
+            case "put" -> {
+                bucket.put("new", content);
+                assertThat(s3.objects.get("team a/new")).isEqualTo(content);
+            }
+            default -> {
+                bucket.put(Files.write(directory.resolve("new"), content));
+                assertThat(s3.objects.get("team a/new")).isEqualTo(content);
+            }
+        }
+        assertThat(s3.uploads).isEmpty();
+    }
 
-@Test
-void aDownloadGoesOnOnlyWhileItAdvances() throws IOException {
-s3.objects.put("team a/a", new byte[1 << 10]);
-s3.chaos = _ -> Optional.of(new FakeS3.Cut(0.5));
+    @Test
+    void aDownloadGoesOnOnlyWhileItAdvances() throws IOException {
+        s3.objects.put("team a/a", new byte[1 << 10]);
+        s3.chaos = _ -> Optional.of(new FakeS3.Cut(0.5));
 
-try (Bucket bucket = open()) { assertThatThrownBy(() -> bucket.read("a", 1 << 20)).hasMessageContaining("broke 6 times at byte 1023"); }
-}
+        try (Bucket bucket = open()) {
+            assertThatThrownBy(() -> bucket.read("a", 1 << 20)).hasMessageContaining("broke 6 times at byte 1023");
+        }
+    }
 
-@Test
-void aDownloadNeverJoinsTwoVersionsOfAnObject() throws IOException {
-s3.objects.put("team a/a", SAVED);
-s3.faults.put("get", new FakeS3.Cut(0.5));
+    @Test
+    void aDownloadNeverJoinsTwoVersionsOfAnObject() throws IOException {
+        s3.objects.put("team a/a", SAVED);
+        s3.faults.put("get", new FakeS3.Cut(0.5));
 
-try (Bucket bucket = open(); InputStream in = bucket.stream("a").orElseThrow()) {
-s3.objects.put("team a/a", new byte[3]);
+        try (Bucket bucket = open();
+                InputStream in = bucket.stream("a").orElseThrow()) {
+            s3.objects.put("team a/a", new byte[3]);
 
-assertThatThrownBy(in::readAllBytes).hasMessageContaining("was replaced");
-assertThatThrownBy(in::read).hasMessageContaining("was replaced");
-}}
+            assertThatThrownBy(in::readAllBytes).hasMessageContaining("was replaced");
+            assertThatThrownBy(in::read).hasMessageContaining("was replaced");
+        }
+    }
 
-@Test
-void anEarlierObjectDoesNotCountAsTheCompletionOfAnUpload() throws IOException {
-Path file = Files.write(directory.resolve("a"), SAVED);
-try (Bucket bucket = open()) {
-bucket.put(file);
-s3.faults.put("complete", FakeS3.error(404, "NoSuchUpload"));
+    @Test
+    void anEarlierObjectDoesNotCountAsTheCompletionOfAnUpload() throws IOException {
+        Path file = Files.write(directory.resolve("a"), SAVED);
+        try (Bucket bucket = open()) {
+            bucket.put(file);
+            s3.faults.put("complete", FakeS3.error(404, "NoSuchUpload"));
 
-assertThatThrownBy(() -> bucket.put(file)).hasMessageContaining("NoSuchUpload");
-}}
+            assertThatThrownBy(() -> bucket.put(file)).hasMessageContaining("NoSuchUpload");
+        }
+    }
 
-@Test
-void aThousandPartsHoldTenGibibytes() throws IOException {
-try (Bucket bucket = open(); Upload upload = bucket.upload("a")) {
-upload.write(new byte[17 << 20]);
+    @Test
+    void aThousandPartsHoldTenGibibytes() throws IOException {
+        try (Bucket bucket = open();
+                Upload upload = bucket.upload("a")) {
+            upload.write(new byte[17 << 20]);
 
-assertThat(1_000L * s3.uploads.get("team a/a").get(1).length).isGreaterThan(10L << 30);
-}
-settings.put("ASHLAR_S3_PART_MIB", "4");
-assertThatThrownBy(this::open).hasMessageContaining("ASHLAR_S3_PART_MIB must be from 5");
-}
+            assertThat(1_000L * s3.uploads.get("team a/a").get(1).length).isGreaterThan(10L << 30);
+        }
+        settings.put("ASHLAR_S3_PART_MIB", "4");
+        assertThatThrownBy(this::open).hasMessageContaining("ASHLAR_S3_PART_MIB must be from 5");
+    }
 
-private Bucket open() throws IOException {
+    private Bucket open() throws IOException {
         return Bucket.open(location(), settings, Duration.ofMinutes(1), Duration.ofMillis(1));
     }
 

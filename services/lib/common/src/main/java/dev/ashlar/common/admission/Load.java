@@ -1,15 +1,16 @@
 package dev.ashlar.common.admission;
 
-import dev.ashlar.common.Limits;
-import dev.ashlar.common.memory.Account;
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 
 /**
  * Admission of the clients of one keyspace to this store: their rate limit, their {@link ConcurrencyLimit}, and their

@@ -23,9 +23,11 @@ public record BackupItem(String key, byte[] value, String contentType, long revi
     }
 
     /** Whether a backup can have a keyspace with this name. */
-public static boolean isKeyspaceName(String name) { return name.matches("[-a-z0-9]{1,63}"); }
+    public static boolean isKeyspaceName(String name) {
+        return name.matches("[-a-z0-9]{1,63}");
+    }
 
-public boolean beginsKeyspace() {
+    public boolean beginsKeyspace() {
         return isOfKeyspace() && !contentType.isEmpty();
     }
 

@@ -1,8 +1,10 @@
 package dev.ashlar.common.backup;
 
-import dev.ashlar.common.error.ErrorCode;
 import java.util.List;
+
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+
 /**
  * The named keyspaces that a partial backup leaves out. The header has them after the software version, which is free
  * text for every release, so the first bytes of a file tell whether the backup is complete.
@@ -24,9 +26,13 @@ public record ExcludedKeyspaces(List<String> names) {
      */
     public static ExcludedKeyspaces parse(String text) {
         List<String> names = text.isEmpty() ? List.of() : List.of(text.split(",", -1));
-        if (names.size() > NAMES_MAX || names.contains("default") || !names.stream().allMatch(BackupItem::isKeyspaceName)) {
-            throw new ApiException(ErrorCode.INVALID_ARGUMENT, "the keyspaces to exclude must be at most " + NAMES_MAX
-                + " names other than default, separated by commas; nothing was done");
+        if (names.size() > NAMES_MAX
+                || names.contains("default")
+                || !names.stream().allMatch(BackupItem::isKeyspaceName)) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the keyspaces to exclude must be at most " + NAMES_MAX
+                            + " names other than default, separated by commas; nothing was done");
         }
         return new ExcludedKeyspaces(names);
     }

@@ -2,10 +2,12 @@ package dev.ashlar.common.backup;
 
 /** The result for one key of a backup that is written into a keyspace in use. The response has one name a line. */
 public enum KeyOutcome {
-CREATED, EXISTS, LEASE_GONE,
-/** The transaction has the key twice, and exceeds the size of a request. */
-TOO_LARGE;
+    CREATED,
+    EXISTS,
+    LEASE_GONE,
+    /** The transaction has the key twice, and exceeds the size of a request. */
+    TOO_LARGE;
 
-/** Limit of the keys in one request, each of which is a transaction. */
-public static final int KEYS_MAX = 64;
+    /** Limit of the keys in one request, each of which is a transaction. */
+    public static final int KEYS_MAX = 64;
 }

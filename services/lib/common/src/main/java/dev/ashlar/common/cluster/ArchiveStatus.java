@@ -1,6 +1,7 @@
 package dev.ashlar.common.cluster;
 
 import java.util.List;
+
 /**
  * The period that the archive of a cluster can recover, as its archiver has last reported it. Times are in milliseconds
  * since 1970.
@@ -17,5 +18,9 @@ public record ArchiveStatus(boolean enabled, long fromMs, long toMs, int gaps, L
     /** An archiver is expected, and has reported no period. */
     public static final ArchiveStatus EMPTY = new ArchiveStatus(true, 0, 0, 0, List.of());
 
-public ArchiveStatus { warnings = warnings == null ? List.of() : ArchiveWarning.among(warnings).map(ArchiveWarning::code).toList(); }
+    public ArchiveStatus {
+        warnings = warnings == null
+                ? List.of()
+                : ArchiveWarning.among(warnings).map(ArchiveWarning::code).toList();
+    }
 }

@@ -1,8 +1,9 @@
 package dev.ashlar.common.cluster;
 
-import java.util.stream.Stream;
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
 /** A fault of continuous backup that the recoverable period does not show. */
 public enum ArchiveWarning {
     BASE_FAILING("new bases fail, so a recovery takes longer and nothing expires"),
@@ -18,12 +19,18 @@ public enum ArchiveWarning {
 
     private final String text;
 
-    ArchiveWarning(String text) { this.text = text; }
+    ArchiveWarning(String text) {
+        this.text = text;
+    }
 
     /** The name in the live view and in the metrics. */
-    public String code() { return name().toLowerCase(Locale.ROOT); }
+    public String code() {
+        return name().toLowerCase(Locale.ROOT);
+    }
 
-    public String text() { return text; }
+    public String text() {
+        return text;
+    }
 
     /** The warnings among some codes that this version knows. */
     public static Stream<ArchiveWarning> among(List<String> codes) {

@@ -1,17 +1,18 @@
 package dev.ashlar.etcd.http;
 
-import dev.ashlar.common.Limits;
-import dev.ashlar.common.admission.Load;
-import dev.ashlar.common.memory.Account;
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.admission.Load;
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 
 /**
  * The memory of one {@link Inbox}, which gives backpressure when the budget has no room. Belongs to one event loop.

@@ -1,9 +1,11 @@
 package dev.ashlar.etcd.http;
 
+import java.util.function.Consumer;
+
+import io.vertx.core.Future;
+
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
-import io.vertx.core.Future;
-import java.util.function.Consumer;
 
 /** One request with its answer. What is sent after the end of the answer, or to a client that has gone, is dropped. */
 public interface Exchange {

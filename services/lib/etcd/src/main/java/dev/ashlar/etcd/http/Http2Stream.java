@@ -1,18 +1,20 @@
 package dev.ashlar.etcd.http;
 
-import dev.ashlar.common.memory.Account;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http2.Http2Error;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
+import dev.ashlar.common.memory.Account;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
 
 /** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
 public final class Http2Stream implements Exchange {

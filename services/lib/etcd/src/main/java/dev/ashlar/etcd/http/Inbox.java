@@ -1,9 +1,10 @@
 package dev.ashlar.etcd.http;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.HttpUtil;
 import java.util.Arrays;
 import java.util.List;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http.HttpUtil;
 
 /** The bytes of a request's body that have arrived and were not taken yet. Their memory is reserved before the buffer grows. */
 public final class Inbox {

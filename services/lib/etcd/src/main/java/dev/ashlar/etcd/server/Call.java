@@ -1,7 +1,14 @@
 package dev.ashlar.etcd.server;
 
+import java.util.Optional;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
@@ -10,11 +17,6 @@ import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.watch.EventPart;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
-import io.vertx.core.AsyncResult;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.util.Optional;
 
 /**
  * One call of etcd's API, by gRPC or JSON, from its headers to its end. The rules for all calls are here:
@@ -114,7 +116,9 @@ public final class Call {
             return;
         }
         service = keyspace;
-        exchange.charge(keyspace.backend().load().account(), () -> fail(keyspace.backend().load().refuse()));
+        exchange.charge(
+                keyspace.backend().load().account(),
+                () -> fail(keyspace.backend().load().refuse()));
         listener.began(this);
         checkLeader();
         if (!isOver()) {

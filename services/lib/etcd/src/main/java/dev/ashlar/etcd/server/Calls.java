@@ -1,7 +1,12 @@
 package dev.ashlar.etcd.server;
 
+import java.util.function.Supplier;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.access.Logins;
@@ -27,9 +32,6 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.TxnRequest;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import java.util.function.Supplier;
 
 /** Answers to all calls that have one answer, for gRPC and JSON. Belongs to one event loop. */
 final class Calls {
@@ -85,7 +87,11 @@ final class Calls {
                 return EtcdLoad.strangersRequest(load, size, caller.gone(), work);
             }
             return EtcdLoad.request(
-                    load, size, memory, caller.gone(), isLimited(request) ? () -> EtcdLoad.withinLimit(load, work) : work);
+                    load,
+                    size,
+                    memory,
+                    caller.gone(),
+                    isLimited(request) ? () -> EtcdLoad.withinLimit(load, work) : work);
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }

@@ -1,7 +1,14 @@
 package dev.ashlar.etcd.server;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Future;
+
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
@@ -11,11 +18,6 @@ import dev.ashlar.etcd.proto.HealthCheckResponse;
 import dev.ashlar.etcd.proto.HealthCheckResponse.ServingStatus;
 import dev.ashlar.etcd.proto.HealthListResponse;
 import dev.ashlar.mvcc.EtcdError;
-import io.vertx.core.Future;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
 /**
  * gRPC's health service for one keyspace. As in etcd, the only service that it knows has the empty name. Its calls need no
@@ -35,7 +37,8 @@ final class Health {
         if (!isKnown(request)) {
             return Future.failedFuture(EtcdError.UNKNOWN_SERVICE.exception());
         }
-        return EtcdLoad.strangersRequest(backend.load(), request.getSerializedSize(), caller.gone(), () -> probe(method));
+        return EtcdLoad.strangersRequest(
+                backend.load(), request.getSerializedSize(), caller.gone(), () -> probe(method));
     }
 
     private Future<ByteString> probe(Method method) {

@@ -1,19 +1,21 @@
 package dev.ashlar.etcd.server;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /**
  * One client's stream of keep-alives. A client renews all its leases on one stream, so the requests go to the log without waiting

@@ -1,16 +1,18 @@
 package dev.ashlar.etcd.server;
 
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Caller;
 import dev.ashlar.etcd.call.Method;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 
 /** What serves the clients of one keyspace on one event loop. */
 final class Service {

@@ -1,14 +1,5 @@
 package dev.ashlar.etcd.http;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.common.Limits;
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.vertx.core.net.HostAndPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +7,18 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.vertx.core.net.HostAndPort;
 import org.junit.jupiter.api.Test;
+
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class Http2ConnectionTest {
     private static final int POOL_BYTES = 8 << 20;
@@ -297,7 +299,8 @@ class Http2ConnectionTest {
 
     /** Sends the first 1,000 bytes of a body of 1 MiB. */
     private void beginLargeBody(int id) {
-        client.headers(id, FrameClient.request().addInt("content-length", 1 << 20), false).send();
+        client.headers(id, FrameClient.request().addInt("content-length", 1 << 20), false)
+                .send();
         client.streams.getLast().read(1 << 20, whole -> {}, () -> {});
         client.data(id, bytes(1_000), 0, false).send();
     }

@@ -1,7 +1,15 @@
 package dev.ashlar.etcd.load;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.admission.ConcurrencyLimit;
@@ -13,15 +21,9 @@ import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
-import io.vertx.core.Future;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class EtcdLoadTest {
     private static final int MANY = 100_000;
@@ -173,7 +175,8 @@ class EtcdLoadTest {
         Reservation memory = load.account().empty(Resource.REQUEST_BYTES);
         try (Reservation queue = load.account().empty(Resource.SESSION_BYTES)) {
             queue.resize(Integer.MAX_VALUE);
-            Reservation request = EtcdLoad.admit(load, size, memory, Promise.<Void>promise().future())
+            Reservation request = EtcdLoad.admit(
+                            load, size, memory, Promise.<Void>promise().future())
                     .result();
             return () -> List.of(request, memory).forEach(Reservation::close);
         }

@@ -1,6 +1,16 @@
 package dev.ashlar.etcd.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.etcd.call.Backend;
@@ -8,16 +18,8 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Origin;
 import dev.ashlar.mvcc.EtcdError;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** A call whose client leaves while the leader works on it. The audit trail needs to know what the leader did. */
 class AbandonedCallTest {

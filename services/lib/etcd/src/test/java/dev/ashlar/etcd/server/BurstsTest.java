@@ -1,15 +1,5 @@
 package dev.ashlar.etcd.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import dev.ashlar.common.memory.Budget;
-import dev.ashlar.common.memory.Reservation;
-import dev.ashlar.common.memory.Resource;
-import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
-import dev.ashlar.etcd.proto.PutRequest;
-import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,11 +10,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.Reservation;
+import dev.ashlar.common.memory.Resource;
+import dev.ashlar.etcd.proto.LeaseKeepAliveRequest;
+import dev.ashlar.etcd.proto.PutRequest;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** More requests at once than the budget has room for, from clients that follow flow control and never retry. */
 class BurstsTest {
@@ -46,7 +48,8 @@ class BurstsTest {
     void nothingStaysReserved() {
         try {
             for (Resource resource : Resource.values()) {
-                PortClient.await(resource + " to be free", () -> budget.reserved(resource) + budget.waiting(resource) == 0);
+                PortClient.await(
+                        resource + " to be free", () -> budget.reserved(resource) + budget.waiting(resource) == 0);
             }
         } finally {
             client.close();
@@ -92,7 +95,8 @@ class BurstsTest {
         Message[] keepAlives = new Message[1_000];
         Arrays.fill(keepAlives, LeaseKeepAliveRequest.newBuilder().setID(1).build());
 
-        PortClient.Stream renewals = client.grpc("/etcdserverpb.Lease/LeaseKeepAlive").send(keepAlives);
+        PortClient.Stream renewals =
+                client.grpc("/etcdserverpb.Lease/LeaseKeepAlive").send(keepAlives);
 
         assertThat(renewals.finish(Buffer.buffer()).awaitEnd().status()).isEqualTo("0");
         assertThat(renewals.responses).hasSameSizeAs(keepAlives);
@@ -109,7 +113,8 @@ class BurstsTest {
                 .forEach(queued -> held.add(queued.orElseThrow()));
 
         assertThat(put("grpc", 100_000).awaitEnd().message()).isEqualTo("etcdserver: too many requests");
-        assertThat(budget.defaultAccount().hasRoom(Resource.SESSION_BYTES, Budget.SMALL_BYTES)).isTrue();
+        assertThat(budget.defaultAccount().hasRoom(Resource.SESSION_BYTES, Budget.SMALL_BYTES))
+                .isTrue();
         held.forEach(Reservation::close);
     }
 
@@ -132,7 +137,8 @@ class BurstsTest {
         byte[] value = new byte[valueBytes];
         if (protocol.equals("json")) {
             return client.json(
-                    "/v3/kv/put", "{\"key\":\"aw==\",\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}");
+                    "/v3/kv/put",
+                    "{\"key\":\"aw==\",\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}");
         }
         PutRequest put = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("k"))

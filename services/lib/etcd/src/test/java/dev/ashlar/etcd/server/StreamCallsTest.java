@@ -1,9 +1,22 @@
 package dev.ashlar.etcd.server;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.vertx.core.Context;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Resource;
@@ -22,19 +35,8 @@ import dev.ashlar.etcd.proto.WatchCreateRequest;
 import dev.ashlar.etcd.proto.WatchRequest;
 import dev.ashlar.etcd.proto.WatchResponse;
 import dev.ashlar.mvcc.EtcdError;
-import io.vertx.core.Context;
-import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Streams of answers, for a client that reads slowly. */
 class StreamCallsTest {
@@ -271,7 +273,9 @@ class StreamCallsTest {
         account.empty(Resource.STREAMS).resize(account.max(Resource.STREAMS));
         backend.load().extraKeepAlives().drainPermits();
 
-        call(Method.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setID(7).build());
+        call(
+                Method.LEASE_KEEP_ALIVE,
+                LeaseKeepAliveRequest.newBuilder().setID(7).build());
 
         assertThat(LeaseKeepAliveResponse.parseFrom(client.next()).getID()).isEqualTo(7);
     }
@@ -283,9 +287,11 @@ class StreamCallsTest {
             StreamCalls.Requests requests =
                     new StreamCalls(vertx, backend, streams).open(Method.WATCH, client.caller(), client);
             WatchRequest.Builder request = WatchRequest.newBuilder();
-            requests.receive(request.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
+            requests.receive(
+                    request.setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")))
+                            .build());
+            requests.receive(request.setCancelRequest(WatchCancelRequest.getDefaultInstance())
                     .build());
-            requests.receive(request.setCancelRequest(WatchCancelRequest.getDefaultInstance()).build());
             requests.end();
         });
 

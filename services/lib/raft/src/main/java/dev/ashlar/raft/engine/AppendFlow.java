@@ -1,7 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import io.microraft.model.message.RaftMessage;
-import dev.ashlar.raft.wire.Codec;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -12,7 +10,9 @@ import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.RaftMessage;
 
+import dev.ashlar.raft.wire.Codec;
 import dev.ashlar.raft.wire.Entry;
 
 /**
@@ -92,7 +92,9 @@ final class AppendFlow {
             return false;
         }
         boolean lost = sequence > window.sequence;
-        long fitting = window.awaitsDisk ? Long.MAX_VALUE : window.sentBytes * (timing.electionTimeoutNanos() / 2) / Math.max(1, nowNanos - window.sentNanos);
+        long fitting = window.awaitsDisk
+                ? Long.MAX_VALUE
+                : window.sentBytes * (timing.electionTimeoutNanos() / 2) / Math.max(1, nowNanos - window.sentNanos);
         window.limitBytes = Math.clamp(lost ? 0 : fitting, LIMIT_BYTES_MIN, Codec.APPEND_BYTES_SOFT_MAX);
         window.sequence = 0;
         // MicroRaft would wait for the response to the last probe.

@@ -216,7 +216,8 @@ final class GroupFactory {
         GroupPort port = new GroupPort(id, local, engine, timing, codec, log, transport, withheldNanos);
         SnapshotFetcher receiver =
                 new SnapshotFetcher(engine, transport, snapshots.resolve(id + "-" + local.replicaId()));
-        RaftReplica group = new RaftReplica(id, local, engine, state, log, port, timing, promise, receiver, applyThread);
+        RaftReplica group =
+                new RaftReplica(id, local, engine, state, log, port, timing, promise, receiver, applyThread);
         port.bind(group);
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(id)

@@ -282,7 +282,9 @@ final class GroupPort implements RaftNodeExecutor, Transport {
             ShortLog.hint(owner.node(), refusal).ifPresent(hint -> engine.outbox()
                     .send(to.nodeId(), codec.encode(envelope, hint), requiredSync(hint)));
         }
-        RaftMessage admitted = message instanceof AppendEntriesRequest append ? flow.admit(owner.node(), target, append, engine.now()) : message;
+        RaftMessage admitted = message instanceof AppendEntriesRequest append
+                ? flow.admit(owner.node(), target, append, engine.now())
+                : message;
         try {
             engine.outbox().send(to.nodeId(), codec.encode(envelope, admitted), requiredSync(message));
         } catch (UncheckedIOException unreadable) {

@@ -80,7 +80,8 @@ final class Inbox {
                 leaderHeard(request, envelope.echoNanos());
                 handled = acceptedPart(request);
             }
-            case AppendEntriesSuccessResponse response -> responded(response, response.getFlowControlSequenceNumber(), envelope, promiseNanos);
+            case AppendEntriesSuccessResponse response ->
+                responded(response, response.getFlowControlSequenceNumber(), envelope, promiseNanos);
             case AppendEntriesFailureResponse refusal -> {
                 // The refusal of an earlier term's request has no sequence number. It promises nothing, and may echo
                 // the clock of an earlier process on another machine.
@@ -89,7 +90,8 @@ final class Inbox {
                 }
                 ShortLog.applyRefusal(raft, refusal);
             }
-            case InstallSnapshotRequest offer when offer.getSnapshotIndex() < raft.commitIndex() -> handled = asHeartbeat(offer);
+            case InstallSnapshotRequest offer
+            when offer.getSnapshotIndex() < raft.commitIndex() -> handled = asHeartbeat(offer);
             case InstallSnapshotRequest request -> {
                 status.leaderCommitted(request.getSnapshotIndex());
                 if (snapshots.isReady(group, request)) {
@@ -100,7 +102,9 @@ final class Inbox {
             }
             case PreVoteRequest request -> {
                 stalledLeader.preVoteRequested(raft, request, engine.now());
-                group.witness().ifPresent(witness -> witness.preVoteRequested(request, raft.log().lastLogOrSnapshotEntry()));
+                group.witness()
+                        .ifPresent(witness ->
+                                witness.preVoteRequested(request, raft.log().lastLogOrSnapshotEntry()));
             }
             case PreVoteResponse vote -> group.elections().preVoteResponded(vote.getTerm());
             case VoteResponse vote -> {
@@ -108,7 +112,8 @@ final class Inbox {
                     group.elections().voteRefused();
                 }
             }
-            case TriggerLeaderElectionRequest _ when group.witness().isPresent() -> {
+            case TriggerLeaderElectionRequest _
+            when group.witness().isPresent() -> {
                 return;
             }
             case ReadIndex.Question question -> {

@@ -1,8 +1,8 @@
 package dev.ashlar.raft.engine;
 
-import io.microraft.model.message.RaftMessage;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.RaftMessage;
 
 /**
  * Keep-alive response of a follower whose disk is slow.
@@ -15,7 +15,9 @@ final class KeepAlive {
     private KeepAlive() {}
 
     static boolean is(RaftMessage message) {
-        return message instanceof AppendEntriesSuccessResponse response && response.getLastLogIndex() == 0 && response.getFlowControlSequenceNumber() == 0;
+        return message instanceof AppendEntriesSuccessResponse response
+                && response.getLastLogIndex() == 0
+                && response.getFlowControlSequenceNumber() == 0;
     }
 
     static AppendEntriesSuccessResponse of(RaftNodeImpl raft, AppendEntriesSuccessResponse answer) {

@@ -1,12 +1,13 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.transport.PeerHandler;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
 import io.microraft.RaftEndpoint;
+
+import dev.ashlar.raft.transport.PeerHandler;
 
 /**
  * Leader lease: the time until which no other replica can become leader, so that local reads are linearizable (S2).
@@ -30,6 +31,7 @@ final class Lease {
     private final long ownPromiseNanos;
     /** For each voter, the time until which it supports the lease. */
     private final Map<RaftEndpoint, Long> acknowledged = new HashMap<>();
+
     private int term;
     /** Whether an entry of the present term was applied. */
     private boolean hasTermEntry;

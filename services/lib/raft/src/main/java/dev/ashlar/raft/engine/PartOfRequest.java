@@ -26,7 +26,8 @@ final class PartOfRequest {
     }
 
     /** The request with a prefix of its entries, and with the sequence number that the response is to repeat. */
-    static AppendEntriesRequest of(RaftNodeImpl raft, AppendEntriesRequest request, List<LogEntry> entries, long sequence) {
+    static AppendEntriesRequest of(
+            RaftNodeImpl raft, AppendEntriesRequest request, List<LogEntry> entries, long sequence) {
         return raft.getModelFactory()
                 .createAppendEntriesRequestBuilder()
                 .setGroupId(request.getGroupId())

@@ -318,7 +318,9 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
      */
     void checkLeadership() {
         leadership.checkQuorum();
-        if (witness.isPresent() || !state.fileDamage().isEmpty() || !log.damage().isEmpty()) {
+        if (witness.isPresent()
+                || !state.fileDamage().isEmpty()
+                || !log.damage().isEmpty()) {
             damageHandOver.check(engine.now());
         }
         if (leads()) {
@@ -481,7 +483,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     /** Stops a witness that has no other voter to support, or cannot pass on its entries. */
     private void stopUselessWitness() {
         if (witness.isPresent()
-                && (node.state().remoteVotingMembers().isEmpty() || !log.damage().isEmpty())) {
+                && (node.state().remoteVotingMembers().isEmpty()
+                        || !log.damage().isEmpty())) {
             stop(stateFault);
         }
     }

@@ -61,7 +61,10 @@ record VotePromise(Path file, long nanos, long inheritedNanos) {
             DurableFile.replace(file, (nanos / 1_000_000 + "\n").getBytes(StandardCharsets.ISO_8859_1));
             return true;
         } catch (IOException e) {
-            LOG.warn("cannot record the election timeout in {}; this is safe, and the next start retries: {}", file, e.toString());
+            LOG.warn(
+                    "cannot record the election timeout in {}; this is safe, and the next start retries: {}",
+                    file,
+                    e.toString());
             return false;
         }
     }

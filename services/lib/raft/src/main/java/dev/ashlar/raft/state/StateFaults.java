@@ -91,7 +91,8 @@ final class StateFaults {
         String state = String.valueOf(status.getState());
         return status.getCode() == Status.Code.Corruption
                 || (status.getCode() == Status.Code.IOError
-                        && (state.contains("No such file") || (state.contains(EIO) && READ.matcher(state).find())));
+                        && (state.contains("No such file")
+                                || (state.contains(EIO) && READ.matcher(state).find())));
     }
 
     /** Whether a call has ended early because its options said so. */

@@ -98,7 +98,8 @@ final class Dialer {
                 local.options().nodeId(),
                 local.incarnation().get(),
                 nodeId,
-                local.options().security().proof().get(), local.handler().votePromiseNanos()))));
+                local.options().security().proof().get(),
+                local.handler().votePromiseNanos()))));
     }
 
     private void check(Handshake.Answer answer, String nodeId, HandshakeReader reader) throws IOException {

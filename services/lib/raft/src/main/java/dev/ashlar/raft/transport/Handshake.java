@@ -53,7 +53,13 @@ final class Handshake {
      * @param votePromiseNanos see {@link PeerHandler#votePromiseNanos}. Minor versions below 3 neither write nor read it
      */
     record Hello(
-            Purpose purpose, String clusterId, String fromNodeId, long incarnation, String toNodeId, String proof, long votePromiseNanos) {}
+            Purpose purpose,
+            String clusterId,
+            String fromNodeId,
+            long incarnation,
+            String toNodeId,
+            String proof,
+            long votePromiseNanos) {}
 
     /**
      * Response of the accepting process.
@@ -96,7 +102,7 @@ final class Handshake {
                     incarnation,
                     getText(body),
                     body.hasRemaining() ? getText(body) : "",
- body.hasRemaining() ? body.getLong() : PeerHandler.NO_PROMISE);
+                    body.hasRemaining() ? body.getLong() : PeerHandler.NO_PROMISE);
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }

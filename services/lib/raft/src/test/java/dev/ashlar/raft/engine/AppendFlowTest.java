@@ -1,15 +1,8 @@
 package dev.ashlar.raft.engine;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.List;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
-
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Replication to a follower behind a slow or lossy link. */
 class AppendFlowTest extends SimScenarioTest {

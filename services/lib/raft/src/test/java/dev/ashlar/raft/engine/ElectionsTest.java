@@ -1,17 +1,13 @@
 package dev.ashlar.raft.engine;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A majority that can communicate elects one leader. */
 class ElectionsTest extends SimScenarioTest {
@@ -50,7 +46,6 @@ class ElectionsTest extends SimScenarioTest {
         assertThat(a.group(0).node().state().votedEndpoint())
                 .isEqualTo(a.group(0).node().getLocalEndpoint());
     }
-
 
     @ParameterizedTest
     @ValueSource(ints = {3, 4, 5, 6})

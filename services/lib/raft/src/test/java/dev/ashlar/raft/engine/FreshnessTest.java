@@ -44,7 +44,8 @@ class FreshnessTest extends SimClusterTest {
                         .setCommitIndex(raft.commitIndex())
                         .setQuerySequenceNumber(0)
                         .setFlowControlSequenceNumber(0)
-                        .build(), VotePromise.DEFAULT_NANOS);
+                        .build(),
+                VotePromise.DEFAULT_NANOS);
         cluster.world.runFor(10 * SECOND);
         assertThat(group.stalenessMs()).isGreaterThan(5_000);
     }

@@ -1,17 +1,12 @@
 package dev.ashlar.raft.engine;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.Scope;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** No lease outlasts the promises of its voters. The invariants of {@link SimCluster} would find the stale read. */
 class LeaseTest extends SimScenarioTest {
@@ -78,7 +73,6 @@ class LeaseTest extends SimScenarioTest {
         }
         assertThat(cluster.acknowledgedCount()).isPositive();
     }
-
 
     @Test
     void votersWithLessThanTheDefaultTimeoutShortenTheLease() {

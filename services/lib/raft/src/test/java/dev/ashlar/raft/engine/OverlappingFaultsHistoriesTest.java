@@ -1,14 +1,12 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.common.disk.FileTree;
-import org.junit.jupiter.api.Test;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.stream.LongStream;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+
+import dev.ashlar.common.disk.FileTree;
 
 /** Seeded histories with overlapping faults ({@link OverlappingFaultsHistory}). The suite {@code histories} runs more. */
 class OverlappingFaultsHistoriesTest {

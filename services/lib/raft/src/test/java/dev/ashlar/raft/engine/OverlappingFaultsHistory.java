@@ -113,7 +113,10 @@ final class OverlappingFaultsHistory {
         }
         GroupStatus now = node.group(0).status();
         GroupStatus before = lastStatus.put(node, now);
-        return before != null && (now.term() != before.term() || now.role() != before.role() || now.membersIndex() != before.membersIndex());
+        return before != null
+                && (now.term() != before.term()
+                        || now.role() != before.role()
+                        || now.membersIndex() != before.membersIndex());
     }
 
     /** As few nodes as are a majority of every membership that may take effect, if possible without one node. */
@@ -139,7 +142,8 @@ final class OverlappingFaultsHistory {
         long submitted = cluster.submittedCount();
         for (long ms = 0; !cluster.hasAcknowledgedAfter(0, submitted); ms += 20) {
             if (ms >= WRITES_RESUME_MS) {
-                throw new AssertionError("no write although " + healthy.stream().map(node -> node.id).toList() + " are healthy:" + cluster.describe(0));
+                throw new AssertionError("no write although "
+                        + healthy.stream().map(node -> node.id).toList() + " are healthy:" + cluster.describe(0));
             }
             world.runFor(20 * MS);
             invariants.check();
@@ -152,7 +156,8 @@ final class OverlappingFaultsHistory {
         if (status.membersIndex() > status.commitIndex() || status.membersIndex() < committedMembersIndex) {
             return;
         }
-        Set<String> voters = new HashSet<>(status.voters().stream().map(Member::nodeId).toList());
+        Set<String> voters =
+                new HashSet<>(status.voters().stream().map(Member::nodeId).toList());
         if (status.membersIndex() > committedMembersIndex) {
             committedMembersIndex = status.membersIndex();
             memberships.clear();

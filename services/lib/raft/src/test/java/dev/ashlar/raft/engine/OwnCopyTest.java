@@ -1,15 +1,10 @@
 package dev.ashlar.raft.engine;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A new leader of four voters, before its first entry is committed. */
 class OwnCopyTest extends SimScenarioTest {

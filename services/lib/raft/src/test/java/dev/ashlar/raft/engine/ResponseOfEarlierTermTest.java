@@ -45,7 +45,8 @@ class ResponseOfEarlierTermTest extends SimClusterTest {
         group.receive(
                 new Envelope(
                         0, Endpoint.memberOf(from).replicaId(), group.local().replicaId(), 1, 0),
-                kind.of(from, term, group.node().state()), VotePromise.DEFAULT_NANOS);
+                kind.of(from, term, group.node().state()),
+                VotePromise.DEFAULT_NANOS);
         leader.submit(0, new SimCommand(Long.MAX_VALUE, () -> {}, failure -> {}));
         cluster.world.runFor(1);
     }

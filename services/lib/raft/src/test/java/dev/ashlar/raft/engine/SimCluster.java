@@ -238,7 +238,7 @@ final class SimCluster {
             if (node.isUp() && node.group(group) != null) {
                 text.append("\n  ")
                         .append(node.isPaused() ? "(paused) " : "")
-.append(node.diskIsHanging() ? "(disk hangs) " : "")
+                        .append(node.diskIsHanging() ? "(disk hangs) " : "")
                         .append(node.group(group).status());
             }
         }

@@ -27,9 +27,12 @@ final class SimRaftInvariants {
     }
 
     void check() {
-        List<SimNode> nodes = cluster.nodes().stream().filter(node -> node.isUp() && node.group(0) != null).toList();
+        List<SimNode> nodes = cluster.nodes().stream()
+                .filter(node -> node.isUp() && node.group(0) != null)
+                .toList();
         nodes.forEach(this::checkVote);
-        List<RaftState> replicas = nodes.stream().map(node -> node.group(0).node().state()).toList();
+        List<RaftState> replicas =
+                nodes.stream().map(node -> node.group(0).node().state()).toList();
         replicas.forEach(this::checkCommitted);
         replicas.forEach(candidate -> checkLeaderCompleteness(candidate, replicas));
     }
@@ -70,7 +73,8 @@ final class SimRaftInvariants {
                 .filter(voter -> UP_TO_DATE.compare(voter.log().lastLogOrSnapshotEntry(), last) <= 0)
                 .count();
         if (votes >= candidate.leaderElectionQuorumSize()) {
-            throw new AssertionError(candidate.localEndpoint() + " could be elected without the committed entry " + newestCommitted.getIndex());
+            throw new AssertionError(candidate.localEndpoint() + " could be elected without the committed entry "
+                    + newestCommitted.getIndex());
         }
     }
 }

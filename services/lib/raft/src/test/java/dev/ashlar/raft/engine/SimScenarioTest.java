@@ -1,15 +1,9 @@
 package dev.ashlar.raft.engine;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Base class of scripted scenarios in one group, whose first leader is A, with the followers B and C. */
 abstract class SimScenarioTest extends SimClusterTest {
@@ -27,7 +21,8 @@ abstract class SimScenarioTest extends SimClusterTest {
         cluster.startAll();
         cluster.world.runFor(4 * SECOND);
         a = cluster.leader(0).orElseThrow();
-        List<SimNode> others = cluster.nodes().stream().filter(node -> node != a).toList();
+        List<SimNode> others =
+                cluster.nodes().stream().filter(node -> node != a).toList();
         b = others.get(0);
         c = others.get(1);
     }

@@ -25,7 +25,12 @@ final class SimWorld {
      * @param duplicateProbability chance that a frame arrives a second time, up to three seconds later
      * @param bytesPerSecond bandwidth; 0 for no limit
      */
-    record Rule(double dropProbability, long extraDelayNanos, boolean reorder, double duplicateProbability, long bytesPerSecond) {
+    record Rule(
+            double dropProbability,
+            long extraDelayNanos,
+            boolean reorder,
+            double duplicateProbability,
+            long bytesPerSecond) {
         static final Rule OPEN = new Rule(0, 0, false);
         static final Rule CUT = new Rule(1, 0, false);
 

@@ -128,11 +128,15 @@ class StorageFaultsOfHostsTest {
         Files.move(victim.path("aside"), victim.path(directory));
         victim.stop();
         victim.start();
-        await().untilAsserted(() -> assertThat(victim.state.checksum()).isEqualTo(leader().state.checksum()));
+        await().untilAsserted(() ->
+                assertThat(victim.state.checksum()).isEqualTo(leader().state.checksum()));
     }
 
     private static ConditionFactory await() {
-        return Awaitility.await().pollInSameThread().pollInterval(Duration.ofMillis(2)).atMost(Duration.ofSeconds(60));
+        return Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(Duration.ofSeconds(60));
     }
 
     private Node leader() {

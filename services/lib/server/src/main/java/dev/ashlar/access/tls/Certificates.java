@@ -1,16 +1,5 @@
 package dev.ashlar.access.tls;
 
-import dev.ashlar.common.disk.StartRefusedException;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.ClientAuth;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.JdkSSLEngineOptions;
-import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.NetClientOptions;
-import io.vertx.core.net.NetServerOptions;
-import io.vertx.core.net.TCPSSLOptions;
-import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -22,8 +11,21 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.JdkSSLEngineOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.TCPSSLOptions;
+import io.vertx.core.net.TrustOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
+import dev.ashlar.common.disk.StartRefusedException;
 
 /**
  * What this process shows to the others of the cluster, and whom it believes.
@@ -173,8 +175,9 @@ public final class Certificates implements AutoCloseable {
         }
         try {
             current.dateProblem(now)
-                    .ifPresent(problem -> problems.add(problem + ", so new TLS connections fail. Put a valid certificate into "
-                            + directory + "; no restart is needed"));
+                    .ifPresent(problem ->
+                            problems.add(problem + ", so new TLS connections fail. Put a valid certificate into "
+                                    + directory + "; no restart is needed"));
             if (clients.isPresent() && clients.get().refresh()) {
                 LOG.info("the client CAs have been read again");
             }

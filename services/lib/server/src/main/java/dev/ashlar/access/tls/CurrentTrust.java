@@ -1,6 +1,5 @@
 package dev.ashlar.access.tls;
 
-import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -10,6 +9,8 @@ import java.util.WeakHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
+
+import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 
 /**
  * The CAs that this process trusts: each handshake takes the newest ones.
@@ -25,7 +26,8 @@ final class CurrentTrust extends X509ExtendedTrustManager implements ResumableX5
     private static final String ANY_AUTH_TYPE = "UNKNOWN";
 
     /** Sessions of TLS 1.2 with a client certificate. The set is weak, since a handshake may never end. */
-    private final Set<SSLSession> resumable = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final Set<SSLSession> resumable =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private volatile X509ExtendedTrustManager current;
 

@@ -1,18 +1,5 @@
 package dev.ashlar.access.tls;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.ClientAuth;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.NetClient;
-import io.vertx.core.net.NetClientOptions;
-import io.vertx.core.net.NetServer;
-import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -25,6 +12,17 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,6 +30,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Handshakes on loopback sockets while the files change. */
 @Timeout(120)
@@ -97,7 +98,8 @@ class CertificatesTest {
         NetClient client = vertx.createNetClient(certificates.client(new NetClientOptions()));
         // The ticket arrives before the response.
         await(client.connect(port, HOST)
-                .compose(socket -> Future.<Buffer>future(read -> socket.handler(read::tryComplete).write("?"))));
+                .compose(socket -> Future.<Buffer>future(
+                        read -> socket.handler(read::tryComplete).write("?"))));
 
         trustOther(cluster);
 
@@ -116,7 +118,8 @@ class CertificatesTest {
 
         assertThat(problems).singleElement().asString().contains("keeping the old ones: tls.crt expired at 20");
         assertThat(certificates.certificateExpiry()).isEqualTo(expiry);
-        assertThat(isAuthenticated(client("TLSv1.3", Pem.read(other).keys()), port)).isTrue();
+        assertThat(isAuthenticated(client("TLSv1.3", Pem.read(other).keys()), port))
+                .isTrue();
     }
 
     @Test
@@ -148,19 +151,21 @@ class CertificatesTest {
 
     /** Opens a server that tells each client whether its session has a certificate. */
     private int listen(NetServerOptions options) {
-        NetServer server = vertx.createNetServer(options).connectHandler(socket -> socket.handler(request -> {
-            try {
-                socket.write(socket.peerCertificates().isEmpty() ? "n" : "y");
-            } catch (SSLException anonymous) {
-                socket.write("n");
-            }
-        }));
+        NetServer server = vertx.createNetServer(options)
+                .connectHandler(socket -> socket.handler(request -> {
+                    try {
+                        socket.write(socket.peerCertificates().isEmpty() ? "n" : "y");
+                    } catch (SSLException anonymous) {
+                        socket.write("n");
+                    }
+                }));
         return await(server.listen(0, HOST)).actualPort();
     }
 
     private SSLContext client(String protocol, KeyManager keys) throws Exception {
         SSLContext context = SSLContext.getInstance(protocol);
-        context.init(new KeyManager[] {keys}, new TrustManager[] {Pem.read(cluster).trust()}, null);
+        context.init(
+                new KeyManager[] {keys}, new TrustManager[] {Pem.read(cluster).trust()}, null);
         return context;
     }
 

@@ -84,7 +84,8 @@ class ChangeFeed {
 
     /** Fails when the leader passes no changes of a keyspace to other stores. */
     Future<Void> checkServed(int number, long newest) {
-        return fromLeader(number, new ChangeQuery(newest + 1, 0, false, 1, true)).mapEmpty();
+        return fromLeader(number, new ChangeQuery(newest + 1, 0, false, 1, true))
+                .mapEmpty();
     }
 
     /** The encoded response to another store's {@link ChangesRequest}. Its memory is reserved until the listeners return. */

@@ -1,7 +1,5 @@
 package dev.ashlar.store.etcd.adapter;
 
-import dev.ashlar.etcd.proto.TxnResponse;
-import dev.ashlar.etcd.proto.TxnRequest;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -24,6 +22,8 @@ import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.StatusRequest;
 import dev.ashlar.etcd.proto.StatusResponse;
+import dev.ashlar.etcd.proto.TxnRequest;
+import dev.ashlar.etcd.proto.TxnResponse;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.config.StoreConfig;
@@ -110,11 +110,12 @@ public class LeaderCalls {
     }
 
     /** Runs a transaction as a client of etcd's API without a login does. Returns whether its comparisons held. */
-public Future<Boolean> transact(int keyspace, TxnRequest request) {
-return ask(keyspace, Method.TXN, request, thisStore()).map(bytes -> read(() -> TxnResponse.parseFrom(bytes)).getSucceeded());
-}
+    public Future<Boolean> transact(int keyspace, TxnRequest request) {
+        return ask(keyspace, Method.TXN, request, thisStore())
+                .map(bytes -> read(() -> TxnResponse.parseFrom(bytes)).getSucceeded());
+    }
 
-/** All keyspaces. */
+    /** All keyspaces. */
     public Future<KeyspaceReport> report() {
         return sendOwn(EtcdRoute.REPORT, NONE, STATUS, administration::report)
                 .map(bytes -> read(() -> KeyspaceReport.parseFrom(bytes)));

@@ -1,44 +1,77 @@
 package dev.ashlar.store.etcd.admin;
 
-import dev.ashlar.mvcc.EtcdException;
-import dev.ashlar.common.backup.KeyOutcome;
 import java.util.List;
-import dev.ashlar.mvcc.EtcdError;
-import dev.ashlar.store.etcd.adapter.LeaderCalls;
-import dev.ashlar.etcd.proto.SavedRow;
-import dev.ashlar.etcd.proto.RequestOp;
 import java.util.stream.Collectors;
-import dev.ashlar.store.etcd.adapter.EtcdRoute;
-import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.etcd.proto.PutRequest;
-import dev.ashlar.etcd.proto.Compare;
-import dev.ashlar.etcd.proto.TxnRequest;
-import dev.ashlar.etcd.call.Checks;
+
 import io.vertx.core.Future;
+
+import dev.ashlar.common.backup.KeyOutcome;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.call.Checks;
+import dev.ashlar.etcd.proto.Compare;
+import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.SavedRow;
+import dev.ashlar.etcd.proto.TxnRequest;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.store.etcd.adapter.EtcdRoute;
+import dev.ashlar.store.etcd.adapter.LeaderCalls;
+
 /** Writes keys of a backup into a keyspace that is in use, each by an ordinary create-if-absent transaction. */
 final class MissingKeys {
-/** Leaves room for the fields around a forwarded request. */
-private static final int TRANSACTION_BYTES_MAX = EtcdRoute.BYTES_MAX - (1 << 10);
+    /** Leaves room for the fields around a forwarded request. */
+    private static final int TRANSACTION_BYTES_MAX = EtcdRoute.BYTES_MAX - (1 << 10);
 
-private final List<PutRequest> puts;
+    private final List<PutRequest> puts;
 
-/** @throws ApiException unless a client could have written all rows */
-MissingKeys(List<SavedRow> rows) {
-puts = rows.stream().map(row -> row.getKey().getKv()).map(saved -> PutRequest.newBuilder().setKey(saved.getKey()).setValue(saved.getValue()).setLease(saved.getLease()).build()).toList();
-if (puts.size() > KeyOutcome.KEYS_MAX || puts.stream().anyMatch(put -> put.getKey().isEmpty() || put.getKey().size() + put.getValue().size() > Checks.REQUEST_BYTES_MAX)) {
-throw new ApiException(ErrorCode.INVALID_ARGUMENT, "with 'missing', the rows must be at most " + KeyOutcome.KEYS_MAX + " keys that etcd's API accepts. Nothing was changed");
-}}
+    /** @throws ApiException unless a client could have written all rows */
+    MissingKeys(List<SavedRow> rows) {
+        puts = rows.stream()
+                .map(row -> row.getKey().getKv())
+                .map(saved -> PutRequest.newBuilder()
+                        .setKey(saved.getKey())
+                        .setValue(saved.getValue())
+                        .setLease(saved.getLease())
+                        .build())
+                .toList();
+        if (puts.size() > KeyOutcome.KEYS_MAX
+                || puts.stream()
+                        .anyMatch(put -> put.getKey().isEmpty()
+                                || put.getKey().size() + put.getValue().size() > Checks.REQUEST_BYTES_MAX)) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "with 'missing', the rows must be at most " + KeyOutcome.KEYS_MAX
+                            + " keys that etcd's API accepts. Nothing was changed");
+        }
+    }
 
-/** Returns a line with the {@link KeyOutcome} of each key. After a failure, some keys may have been created. */
-Future<String> create(LeaderCalls leader, int keyspace) {
-List<Future<KeyOutcome>> outcomes = puts.stream().map(put -> create(leader, keyspace, put)).toList();
-return Future.join(outcomes).map(_ -> outcomes.stream().map(outcome -> outcome.result().name() + "\n").collect(Collectors.joining()));
+    /** Returns a line with the {@link KeyOutcome} of each key. After a failure, some keys may have been created. */
+    Future<String> create(LeaderCalls leader, int keyspace) {
+        List<Future<KeyOutcome>> outcomes =
+                puts.stream().map(put -> create(leader, keyspace, put)).toList();
+        return Future.join(outcomes).map(_ -> outcomes.stream()
+                .map(outcome -> outcome.result().name() + "\n")
+                .collect(Collectors.joining()));
+    }
+
+    private static Future<KeyOutcome> create(LeaderCalls leader, int keyspace, PutRequest put) {
+        TxnRequest ifAbsent = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(put.getKey())
+                        .setTarget(Compare.CompareTarget.CREATE)
+                        .setCreateRevision(0))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                .build();
+        if (ifAbsent.getSerializedSize() > TRANSACTION_BYTES_MAX) {
+            return Future.succeededFuture(KeyOutcome.TOO_LARGE);
+        }
+        return leader.transact(keyspace, ifAbsent)
+                .map(wasAbsent -> wasAbsent ? KeyOutcome.CREATED : KeyOutcome.EXISTS)
+                .recover(failed ->
+                        failed instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND
+                                ? Future.succeededFuture(KeyOutcome.LEASE_GONE)
+                                : Future.failedFuture(failed));
+    }
 }
-
-private static Future<KeyOutcome> create(LeaderCalls leader, int keyspace, PutRequest put) {
-TxnRequest ifAbsent = TxnRequest.newBuilder().addCompare(Compare.newBuilder().setKey(put.getKey()).setTarget(Compare.CompareTarget.CREATE).setCreateRevision(0)).addSuccess(RequestOp.newBuilder().setRequestPut(put)).build();
-if (ifAbsent.getSerializedSize() > TRANSACTION_BYTES_MAX) { return Future.succeededFuture(KeyOutcome.TOO_LARGE); }
-return leader.transact(keyspace, ifAbsent).map(wasAbsent -> wasAbsent ? KeyOutcome.CREATED : KeyOutcome.EXISTS)
-.recover(failed -> failed instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND ? Future.succeededFuture(KeyOutcome.LEASE_GONE) : Future.failedFuture(failed));
-}}

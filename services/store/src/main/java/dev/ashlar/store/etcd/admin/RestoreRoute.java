@@ -64,8 +64,11 @@ class RestoreRoute {
         String backup = query.text("backup");
         boolean onlyCheck = query.flag("check");
         boolean endsLeases = query.flag("end_leases");
-boolean onlyMissing = query.flag("missing");
-if (onlyMissing && (onlyCheck || endsLeases)) { throw new ApiException(ErrorCode.INVALID_ARGUMENT, "parameter 'missing' goes with neither 'check' nor 'end_leases'"); }
+        boolean onlyMissing = query.flag("missing");
+        if (onlyMissing && (onlyCheck || endsLeases)) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT, "parameter 'missing' goes with neither 'check' nor 'end_leases'");
+        }
         if (backup.isEmpty() || backup.length() > BACKUP_CHARS_MAX) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
@@ -77,8 +80,14 @@ if (onlyMissing && (onlyCheck || endsLeases)) { throw new ApiException(ErrorCode
                 request,
                 EtcdRoute.BYTES_MAX,
                 body -> calls.guarded(request, () -> {
-                    if (onlyMissing) { create(request, keyspace, new MissingKeys(rows(request, body, backup).getRowsList())); return; }
-Restoration part = rows(request, body, backup).toBuilder()
+                    if (onlyMissing) {
+                        create(
+                                request,
+                                keyspace,
+                                new MissingKeys(rows(request, body, backup).getRowsList()));
+                        return;
+                    }
+                    Restoration part = rows(request, body, backup).toBuilder()
                             .setOnlyCheck(onlyCheck)
                             .setEndsLeases(endsLeases)
                             .build();
@@ -91,10 +100,15 @@ Restoration part = rows(request, body, backup).toBuilder()
     }
 
     private void create(HttpServerRequest request, String keyspace, MissingKeys keys) {
-backends.number(keyspace).compose(number -> keys.create(leader, number)).onSuccess(outcomes -> request.response().putHeader("Content-Type", "text/plain").end(outcomes)).onFailure(failed -> calls.fail(request, Problems.of(failed)));
-}
+        backends.number(keyspace)
+                .compose(number -> keys.create(leader, number))
+                .onSuccess(outcomes -> request.response()
+                        .putHeader("Content-Type", "text/plain")
+                        .end(outcomes))
+                .onFailure(failed -> calls.fail(request, Problems.of(failed)));
+    }
 
-private Future<?> restore(String keyspace, Restoration part, Actor actor) {
+    private Future<?> restore(String keyspace, Restoration part, Actor actor) {
         Future<?> applied = backends.number(keyspace)
                 .compose(number -> leader.apply(KeyspaceCommand.newBuilder()
                         .setKeyspace(number)

@@ -1,7 +1,5 @@
 package dev.ashlar.store.etcd.local;
 
-import dev.ashlar.store.forward.Deadlines;
-import dev.ashlar.store.forward.RequestDeadlines;
 import java.util.function.BooleanSupplier;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -15,6 +13,8 @@ import io.vertx.core.Vertx;
 import dev.ashlar.etcd.call.RequestMapper;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.raft.Scope;
+import dev.ashlar.store.forward.Deadlines;
+import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.keyspace.KeyspaceSubmission;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;

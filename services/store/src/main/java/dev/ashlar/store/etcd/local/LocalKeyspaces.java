@@ -1,6 +1,5 @@
 package dev.ashlar.store.etcd.local;
 
-import dev.ashlar.store.membership.CutOffShards;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import dev.ashlar.mvcc.Changes;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
+import dev.ashlar.store.membership.CutOffShards;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 

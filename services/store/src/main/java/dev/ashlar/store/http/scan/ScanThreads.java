@@ -1,6 +1,5 @@
 package dev.ashlar.store.http.scan;
 
-import dev.ashlar.common.Limits;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import jakarta.inject.Singleton;
 
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.kv.command.KeyspaceRef;
@@ -45,11 +45,11 @@ public class ScanThreads {
             ready.complete(true);
         } else {
             replica.readBarrier(
-                            keyspace.tenant(),
-                            Limits.WRITE_TIMEOUT_MS,
-                            () -> ready.complete(true),
-                            failure -> ready.completeExceptionally(new ApiException(
-                                    ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));
+                    keyspace.tenant(),
+                    Limits.WRITE_TIMEOUT_MS,
+                    () -> ready.complete(true),
+                    failure -> ready.completeExceptionally(new ApiException(
+                            ErrorCode.NO_LEADER, "shard " + replica.shard() + " has no leader here", 1_000)));
         }
         return ready.thenCompose(now -> read(replica, keyspace, request, bytesMax));
     }

@@ -1,6 +1,5 @@
 package dev.ashlar.store.http.scan;
 
-import dev.ashlar.common.Limits;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -18,6 +17,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 
 import dev.ashlar.access.load.MemoryWait;
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
@@ -102,7 +102,9 @@ public class ShardPages {
             } else {
                 loop.runOnContext(now -> {
                     boolean timedOut = (System.nanoTime() - beganNanos) / 1_000_000 >= Limits.WRITE_TIMEOUT_MS;
-                    if (timedOut || !isLeaderless(failed) || !wait.retry(() -> ask(shard, keyspace, request, wait, loop, page))) {
+                    if (timedOut
+                            || !isLeaderless(failed)
+                            || !wait.retry(() -> ask(shard, keyspace, request, wait, loop, page))) {
                         page.completeExceptionally(failed);
                     }
                 });

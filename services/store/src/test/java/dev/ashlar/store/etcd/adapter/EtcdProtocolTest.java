@@ -87,7 +87,8 @@ class EtcdProtocolTest {
         Forwarded.Answered response =
                 new Forwarded.Answered(200, MultiMap.caseInsensitiveMultiMap(), Buffer.buffer(body.toByteArray()));
 
-        List<Result<Future<ByteString>>> results = protocol.decode(0, List.of(PUT, PUT, PUT, PUT, PUT), response, "store-1")
+        List<Result<Future<ByteString>>> results = protocol.decode(
+                        0, List.of(PUT, PUT, PUT, PUT, PUT), response, "store-1")
                 .orElseThrow();
 
         assertThat(served(results.get(0)).result().toByteArray()).containsExactly('a');

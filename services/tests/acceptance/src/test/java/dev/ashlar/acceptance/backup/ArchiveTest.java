@@ -113,7 +113,7 @@ class ArchiveTest {
     private void runRecipe(ArchivedCluster archived, Instant before) throws IOException {
         List<Ran> results = archived.runRecipe("## Undo one deletion", before);
 
-assertThat(results)
+        assertThat(results)
                 .as("diff finds differences, and import keeps a newer key: %s", results)
                 .extracting(Ran::exit)
                 .containsExactly(0, 0, 1, 3);

@@ -154,15 +154,21 @@ final class ArchivedCluster implements AutoCloseable {
     }
 
     /** Runs the first commands below a heading of the guide in a shell, with the test's bucket, time and file. */
-List<Ran> runRecipe(String heading, Instant before) throws IOException {
-String guide = Files.readString(LocalCluster.home().resolve("docs/operations/point-in-time.md"));
-Files.deleteIfExists(file());
-return guide.substring(guide.indexOf(heading)).lines().dropWhile(line -> !line.startsWith("    ")).takeWhile(line -> line.startsWith("    "))
-.map(line -> line.replace("s3://my-bucket/ashlar/", ARCHIVE).replace("2027-01-31T14:05:09Z", before.toString()).replace("old.backup", file().toString()))
-.map(command -> AshlarCli.runInShell(environment(), command)).toList();
-}
+    List<Ran> runRecipe(String heading, Instant before) throws IOException {
+        String guide = Files.readString(LocalCluster.home().resolve("docs/operations/point-in-time.md"));
+        Files.deleteIfExists(file());
+        return guide.substring(guide.indexOf(heading))
+                .lines()
+                .dropWhile(line -> !line.startsWith("    "))
+                .takeWhile(line -> line.startsWith("    "))
+                .map(line -> line.replace("s3://my-bucket/ashlar/", ARCHIVE)
+                        .replace("2027-01-31T14:05:09Z", before.toString())
+                        .replace("old.backup", file().toString()))
+                .map(command -> AshlarCli.runInShell(environment(), command))
+                .toList();
+    }
 
-Path file() {
+    Path file() {
         return directory.resolve("recovered.backup");
     }
 

@@ -136,7 +136,8 @@ class RecoverTest {
     void whatTheRestoreNeedsIsCheckedFirst() throws Exception {
         assertThat(user.refused(withKubectl("*pvc*) exit 1 ;;") + "bin/rollout recover latest"))
                 .contains("no claim 'backup'");
-assertThat(user.refused(withKubectl("*deletionTimestamp*) echo 2027 ;;") + "bin/rollout recover latest")).contains("is terminating", "delete pods");
+        assertThat(user.refused(withKubectl("*deletionTimestamp*) echo 2027 ;;") + "bin/rollout recover latest"))
+                .contains("is terminating", "delete pods");
         user.append(LIST, "  - ../../../components/tls\n");
         user.push();
         assertThat(user.refused("bin/rollout recover latest")).contains("components/restore/tls");
@@ -165,16 +166,18 @@ assertThat(user.refused(withKubectl("*deletionTimestamp*) echo 2027 ;;") + "bin/
                 .isEqualTo("0");
     }
 
-@Test
-void theJobRequestsDiskSpaceAndCanExcludeKeyspaces() throws Exception {
-user.run("bin/rollout recover latest");
-assertThat(job("recover-").findValuesAsText("ephemeral-storage")).containsExactly("2Gi");
+    @Test
+    void theJobRequestsDiskSpaceAndCanExcludeKeyspaces() throws Exception {
+        user.run("bin/rollout recover latest");
+        assertThat(job("recover-").findValuesAsText("ephemeral-storage")).containsExactly("2Gi");
 
-user.run("bin/rollout recover latest '' a,b 20Gi");
+        user.run("bin/rollout recover latest '' a,b 20Gi");
 
-assertThat(job("recover-").findValuesAsText("ephemeral-storage")).containsExactly("20Gi");
-assertThat(job("recover-").findValue("args")).map(JsonNode::asText).containsSequence("--exclude-keyspaces", "a,b");
-assertThat(user.refused("bin/rollout recover latest '' 'a b'")).contains("not a list of keyspaces");
-assertThat(user.refused("bin/rollout recover latest '' '' 20")).contains("not a size");
-}
+        assertThat(job("recover-").findValuesAsText("ephemeral-storage")).containsExactly("20Gi");
+        assertThat(job("recover-").findValue("args"))
+                .map(JsonNode::asText)
+                .containsSequence("--exclude-keyspaces", "a,b");
+        assertThat(user.refused("bin/rollout recover latest '' 'a b'")).contains("not a list of keyspaces");
+        assertThat(user.refused("bin/rollout recover latest '' '' 20")).contains("not a size");
+    }
 }

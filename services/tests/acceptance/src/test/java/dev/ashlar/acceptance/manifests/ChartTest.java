@@ -52,7 +52,8 @@ class ChartTest {
 
     @Test
     void automaticRolloutEqualsItsEnvironment() throws Exception {
-        Files.writeString(directory.resolve("gitops/parameters/parameters.yaml"), "  apiServerPort: \"8444\"\n", APPEND);
+        Files.writeString(
+                directory.resolve("gitops/parameters/parameters.yaml"), "  apiServerPort: \"8444\"\n", APPEND);
 
         assertSame(
                 helm("{rollout: {automatic: true}, apiServerPort: 8444}"),
@@ -206,11 +207,13 @@ class ChartTest {
     }
 
     @Test
-void theWarningAboutAQuotaCountsTheLogReserve() throws Exception {
-assertThat(notes("{store: {storage: 4.5Gi}, etcd: {enabled: true, keyspaces: {a: {quota: 2GiB}}}," + " backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}}")).contains("fills up before the quota of a", "twice its data and one GiB");
-}
+    void theWarningAboutAQuotaCountsTheLogReserve() throws Exception {
+        assertThat(notes("{store: {storage: 4.5Gi}, etcd: {enabled: true, keyspaces: {a: {quota: 2GiB}}},"
+                        + " backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}}"))
+                .contains("fills up before the quota of a", "twice its data and one GiB");
+    }
 
-@Test
+    @Test
     void theRetentionOfAllKeyspacesIsASettingOfTheStores() throws Exception {
         assertThat(variables(helm("{etcd: {enabled: true, retention: 500rev}}").only("StatefulSet/store")))
                 .containsEntry("ASHLAR_KEYSPACE_RETENTION", "500rev");

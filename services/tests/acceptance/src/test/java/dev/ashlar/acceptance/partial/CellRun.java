@@ -1,9 +1,5 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.acceptance.cluster.LocalCluster;
-import dev.ashlar.acceptance.cluster.ServerProcess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +14,11 @@ import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * One run of a cell, from a healthy cluster to a healthy cluster. In every cell:
@@ -90,7 +91,8 @@ final class CellRun {
         long beganNanos = System.nanoTime();
         try (Closeable _ = cell.fault().inject(cluster, roles)) {
             if (cell.victimExits()) {
-                cluster.local().await("the victim to exit", () -> !roles.victim().isAlive());
+                cluster.local()
+                        .await("the victim to exit", () -> !roles.victim().isAlive());
             }
             long injectedNanos = System.nanoTime();
             if (cell.reason().isPresent()) {
@@ -153,7 +155,8 @@ final class CellRun {
         assertThat(roles.victim().isAlive()).as("the victim runs").isTrue();
         long beganNanos = System.nanoTime();
         if (cell.stops()) {
-            cluster.local().await("the stop to be permitted", () -> !roles.other().isAlive());
+            cluster.local()
+                    .await("the stop to be permitted", () -> !roles.other().isAlive());
             roles.other().start();
         }
         cluster.awaitHealthy();

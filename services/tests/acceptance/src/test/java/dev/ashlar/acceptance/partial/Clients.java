@@ -1,8 +1,16 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
@@ -15,14 +23,8 @@ import dev.ashlar.acceptance.history.Outcome;
 import dev.ashlar.acceptance.workload.KvClient;
 import dev.ashlar.acceptance.workload.Stores;
 import dev.ashlar.acceptance.workload.Workload;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The clients of one cell: recorded histories of both APIs, a renewed lease, and a probe for each store and kind of request. */
 final class Clients implements AutoCloseable {
@@ -69,24 +71,32 @@ final class Clients implements AutoCloseable {
     /** A watch counts as served when it delivers an event, which the puts of all stores provide. */
     private Map<String, Runnable> requests(Http api, Http etcd) {
         Map<String, Runnable> kinds = new HashMap<>();
-        kinds.put("put", () -> api.send("PUT", FaultyCluster.KEYSPACE + "/kv/probe", "v").is(200));
+        kinds.put("put", () -> api.send("PUT", FaultyCluster.KEYSPACE + "/kv/probe", "v")
+                .is(200));
         kinds.put("get", () -> api.send("GET", "/v1/kv/probe", "").is(200));
-        kinds.put("waiting get", () -> api.send("GET", "/v1/kv/absent?wait=1s", "").is(404));
+        kinds.put("waiting get", () -> api.send("GET", "/v1/kv/absent?wait=1s", "")
+                .is(404));
         kinds.put("list", () -> api.get("/v1/kv?prefix=probe"));
         kinds.put("transaction", () -> api.post("/v1/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"probe\"}]}"));
         kinds.put("lock", () -> api.post("/v1/locks/probe", "{\"owner\":\"all\"}"));
         kinds.put("watch", () -> awaitLine(api.lines("/v1/watch?key=probe"), "event: put"));
-        kinds.put("keyspace watch", () -> awaitLine(api.lines(FaultyCluster.KEYSPACE + "/watch?key=probe"), "event: put"));
+        kinds.put(
+                "keyspace watch",
+                () -> awaitLine(api.lines(FaultyCluster.KEYSPACE + "/watch?key=probe"), "event: put"));
         kinds.put("etcd put", () -> etcd.post("/kv/put", "{" + KEY + ",\"value\":\"dg==\"}"));
         kinds.put("etcd range", () -> etcd.post("/kv/range", "{" + KEY + "}"));
         kinds.put("etcd keep-alive", () -> renewLease(etcd));
-        kinds.put("etcd watch", () -> awaitLine(etcd.postLines("/watch", "{\"create_request\":{" + KEY + "}}"), "\"events\""));
+        kinds.put(
+                "etcd watch",
+                () -> awaitLine(etcd.postLines("/watch", "{\"create_request\":{" + KEY + "}}"), "\"events\""));
         return kinds;
     }
 
     private void renewLease(Http etcd) {
         JsonNode response = etcd.post("/lease/keepalive", lease);
-        assertThat(response.at("/result/TTL").asLong()).as("the renewed lease: %s", response).isPositive();
+        assertThat(response.at("/result/TTL").asLong())
+                .as("the renewed lease: %s", response)
+                .isPositive();
     }
 
     private static void awaitLine(Stream<String> lines, String text) {

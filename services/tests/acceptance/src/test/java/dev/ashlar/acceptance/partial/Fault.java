@@ -1,10 +1,5 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.acceptance.cluster.Http;
-import dev.ashlar.acceptance.cluster.ServerProcess;
-import dev.ashlar.acceptance.cluster.TableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -15,6 +10,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+
+import dev.ashlar.acceptance.cluster.Http;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.TableFiles;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The partial faults, and how each is injected. */
 enum Fault {

@@ -1,15 +1,5 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.acceptance.cluster.ClusterSize;
-import dev.ashlar.acceptance.cluster.Http;
-import dev.ashlar.acceptance.cluster.LocalCluster;
-import dev.ashlar.acceptance.cluster.ServerProcess;
-import dev.ashlar.acceptance.cluster.Settings;
-import dev.ashlar.acceptance.cluster.SmallDisk;
-import dev.ashlar.common.cluster.ClusterView;
-import dev.ashlar.common.disk.FileTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,6 +10,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+
+import dev.ashlar.acceptance.cluster.ClusterSize;
+import dev.ashlar.acceptance.cluster.Http;
+import dev.ashlar.acceptance.cluster.LocalCluster;
+import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.Settings;
+import dev.ashlar.acceptance.cluster.SmallDisk;
+import dev.ashlar.common.cluster.ClusterView;
+import dev.ashlar.common.disk.FileTree;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Three stores and three coordinators with one shard, each process with a disk and a link that a test can break. */
 final class FaultyCluster implements AutoCloseable {

@@ -1,12 +1,13 @@
 package dev.ashlar.acceptance.partial;
 
-import dev.ashlar.acceptance.cluster.Cable;
-import dev.ashlar.acceptance.cluster.ServerProcess;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+
+import dev.ashlar.acceptance.cluster.Cable;
+import dev.ashlar.acceptance.cluster.ServerProcess;
 
 /** The links between the processes of one cluster: a {@link Cable} to each, and faults between pairs of them. Thread-safe. */
 final class Network implements AutoCloseable {

@@ -1,8 +1,5 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.common.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -14,10 +11,15 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Isolated;
+
+import dev.ashlar.common.disk.FileTree;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Each partial fault on a leader, a follower and the leading coordinator, alone and while another member is told to stop.
@@ -45,10 +47,10 @@ class PartialFaultsTest {
         rows.forEach(row -> clusters.execute(() -> run(row)));
 
         return results.entrySet().stream()
-                .map(cell -> DynamicTest.dynamicTest(
-                        cell.getKey().name(), () -> assertThat(cell.getValue().get().violations())
-                                .as(cell.getKey().name())
-                                .isEmpty()))
+                .map(cell -> DynamicTest.dynamicTest(cell.getKey().name(), () -> assertThat(
+                                cell.getValue().get().violations())
+                        .as(cell.getKey().name())
+                        .isEmpty()))
                 .onClose(clusters::close);
     }
 

@@ -1,7 +1,8 @@
 package dev.ashlar.acceptance.partial;
 
-import dev.ashlar.acceptance.cluster.ServerProcess;
 import java.util.List;
+
+import dev.ashlar.acceptance.cluster.ServerProcess;
 
 /**
  * The parts that the members of one Raft group play in a cell.

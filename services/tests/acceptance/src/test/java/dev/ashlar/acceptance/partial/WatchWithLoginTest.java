@@ -1,15 +1,17 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.ashlar.acceptance.cluster.Http;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.stream.Stream;
+
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+
+import dev.ashlar.acceptance.cluster.Http;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The leader passes on no changes of a keyspace with etcd's users, so a store that is behind must end its watches. */
 @Tag("partial-faults")
@@ -28,7 +30,8 @@ class WatchWithLoginTest {
             Http leader = FaultyCluster.etcd(roles.leader());
             Http sick = FaultyCluster.etcd(roles.sick());
             String[] login = {"Authorization", enableLogins(leader)};
-            Probe writer = new Probe("put", Duration.ofMillis(20), () -> leader.post("/kv/put", "{\"key\":\"YQ==\"}", login));
+            Probe writer =
+                    new Probe("put", Duration.ofMillis(20), () -> leader.post("/kv/put", "{\"key\":\"YQ==\"}", login));
             try (Stream<String> open = sick.postLines("/watch", WATCH, login)) {
                 Iterator<String> responses = open.iterator();
                 assertThat(responses.next()).contains("\"created\":true");

@@ -44,7 +44,8 @@ class LostCoordinatorDiskTest {
         }
     }
 
-    private static void damageUntilItGivesUpItsDisk(LocalCluster cluster, ServerProcess coordinator) throws IOException {
+    private static void damageUntilItGivesUpItsDisk(LocalCluster cluster, ServerProcess coordinator)
+            throws IOException {
         Files.writeString(coordinator.dataDir().resolve("state/CURRENT"), "damaged");
         cluster.await("the damaged data to be set aside", () -> {
             if (coordinator.isAlive()) {

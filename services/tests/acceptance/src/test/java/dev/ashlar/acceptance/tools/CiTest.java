@@ -108,7 +108,9 @@ class CiTest {
         Ended ended = script(inAClone(".ci/run"));
 
         assertThat(ended.code()).as(ended.text()).isZero();
-        assertThat(ended.text()).contains("ran test SUITE=release", "ran test SUITE=faults").doesNotContain("ran demo");
+        assertThat(ended.text())
+                .contains("ran test SUITE=release", "ran test SUITE=faults")
+                .doesNotContain("ran demo");
         assertThat(ended.text().lines().toList().getLast()).contains("make demo", "needs the test cluster");
     }
 

@@ -1,7 +1,5 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
-import dev.ashlar.common.error.ApiException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -26,13 +24,15 @@ import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.BackupException;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.error.ApiException;
 
 /** {@code ashlar backup}: all keys of the cluster into a file. */
 public final class BackupCommand implements Command {
     private Session root;
     private String file;
     private boolean verify;
-private ExcludedKeyspaces excluded;
+    private ExcludedKeyspaces excluded;
 
     @Override
     public Syntax syntax() {
@@ -46,8 +46,11 @@ private ExcludedKeyspaces excluded;
                         "Must not exist; - is standard output, with --verify standard input. s3://BUCKET/KEY is an"
                                 + " object in S3; in s3://BUCKET/FOLDER/ the backup is named by its time.")
                 .flag("--verify", "Check FILE, which exists; needs no cluster.")
-                .option(ExcludedKeyspaces.OPTION, "NAMES", "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
-.examples(
+                .option(
+                        ExcludedKeyspaces.OPTION,
+                        "NAMES",
+                        "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
+                .examples(
                         "  ashlar backup ashlar-$(date +%F).backup",
                         "  ashlar backup s3://my-bucket/ashlar/               with the usual AWS_* variables",
                         "  ashlar backup - | gzip > ashlar.backup.gz          the exit code says whether it is complete",
@@ -59,8 +62,11 @@ private ExcludedKeyspaces excluded;
         root = session;
         file = given.text("FILE");
         verify = given.has("--verify");
-excluded = excluded(given);
-if (verify && !excluded.isEmpty()) { throw new CliException(ExitCode.USAGE, "--verify checks the whole file: leave " + ExcludedKeyspaces.OPTION + " out"); }
+        excluded = excluded(given);
+        if (verify && !excluded.isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE, "--verify checks the whole file: leave " + ExcludedKeyspaces.OPTION + " out");
+        }
         Progress progress = Progress.onTerminal(root.terminal().err(), verify ? "verify" : "backup");
         try {
             Contents backup = verify ? checked(progress) : received(progress);
@@ -71,7 +77,7 @@ if (verify && !excluded.isEmpty()) { throw new CliException(ExitCode.USAGE, "--v
             String cluster = backup.header().clusterId();
             int shards = backup.header().shards();
             long keys = backup.keys();
-ExcludedKeyspaces lacking = ExcludedKeyspaces.of(backup.header());
+            ExcludedKeyspaces lacking = ExcludedKeyspaces.of(backup.header());
             to.println(
                     root.output() == OutputFormat.json
                             ? JsonValue.line(JsonValue.object(
@@ -84,8 +90,11 @@ ExcludedKeyspaces lacking = ExcludedKeyspaces.of(backup.header());
                                     "keys",
                                     keys,
                                     "etcd_keys",
-                                    backup.etcdKeys() == 0 ? null : backup.etcdKeys(), "excluded_keyspaces", lacking.isEmpty() ? null : lacking.names()))
-                            : file + (lacking.isEmpty() ? ": complete" : ": partial") + ", cluster " + cluster + ", " + Counted.of(shards, "shard") + ", "
+                                    backup.etcdKeys() == 0 ? null : backup.etcdKeys(),
+                                    "excluded_keyspaces",
+                                    lacking.isEmpty() ? null : lacking.names()))
+                            : file + (lacking.isEmpty() ? ": complete" : ": partial") + ", cluster " + cluster + ", "
+                                    + Counted.of(shards, "shard") + ", "
                                     + Counted.of(keys, "key")
                                     + etcdKeys(backup));
             return ExitCode.OK.number();
@@ -97,11 +106,15 @@ ExcludedKeyspaces lacking = ExcludedKeyspaces.of(backup.header());
     }
 
     private static ExcludedKeyspaces excluded(Given given) {
-try { return ExcludedKeyspaces.parse(given.has(ExcludedKeyspaces.OPTION) ? given.text(ExcludedKeyspaces.OPTION) : ""); }
-catch (ApiException invalid) { throw new CliException(ExitCode.USAGE, invalid.getMessage()); }
-}
+        try {
+            return ExcludedKeyspaces.parse(
+                    given.has(ExcludedKeyspaces.OPTION) ? given.text(ExcludedKeyspaces.OPTION) : "");
+        } catch (ApiException invalid) {
+            throw new CliException(ExitCode.USAGE, invalid.getMessage());
+        }
+    }
 
-private static String etcdKeys(Contents backup) {
+    private static String etcdKeys(Contents backup) {
         if (backup.etcdKeys() == 0) {
             return "";
         }

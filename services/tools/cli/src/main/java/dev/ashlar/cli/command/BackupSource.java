@@ -39,7 +39,7 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
     /** Warns of a backup that the Jobs would neither keep nor restore. */
     static void warn(String name, Contents backup, Terminal terminal) {
         backup.omission().ifPresent(what -> terminal.err().println("warning: the backup " + name + " " + what));
-backup.shortcoming().ifPresent(why -> terminal.err()
+        backup.shortcoming().ifPresent(why -> terminal.err()
                 .println("warning: the backup " + name + " " + why
                         + ". If the cluster has lost its data, keep the older backups and restore one of them"));
     }

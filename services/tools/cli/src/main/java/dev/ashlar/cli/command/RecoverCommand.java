@@ -1,10 +1,9 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.common.backup.ExcludedKeyspaces;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import dev.ashlar.backup.s3.S3Location;
@@ -15,6 +14,7 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.dev.ServicePrograms;
 import dev.ashlar.cli.syntax.Given;
 import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.launch.Service;
 
 /**
@@ -22,8 +22,8 @@ import dev.ashlar.launch.Service;
  * program, which has the state machine.
  */
 public final class RecoverCommand implements Command {
-/** Time for the store's program to delete its temporary files. */
-private static final long STOP_S = 20;
+    /** Time for the store's program to delete its temporary files. */
+    private static final long STOP_S = 20;
 
     @Override
     public Syntax syntax() {
@@ -42,8 +42,11 @@ private static final long STOP_S = 20;
                 .flag("--list", "Show the periods that the archive can recover, and its gaps.")
                 .option("--at", "TIME", "A time with its zone, such as 2027-01-31T14:05:09Z, or 'latest'.")
                 .option("--timeline", "NAME", "The timeline of --list to use, when several have the time.")
-                .option(ExcludedKeyspaces.OPTION, "NAMES", "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
-.optional("FILE", "The backup to write; must not exist.")
+                .option(
+                        ExcludedKeyspaces.OPTION,
+                        "NAMES",
+                        "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
+                .optional("FILE", "The backup to write; must not exist.")
                 .flag("--native", "In a checkout: run the native executable of the store instead of its jar.")
                 .examples(
                         "  ashlar recover --from s3://bucket/ashlar/ --list",
@@ -60,21 +63,26 @@ private static final long STOP_S = 20;
         command.addAll(arguments);
         try {
             Process store = new ProcessBuilder(command).inheritIO().start();
-Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(store), "stop-recovery"));
-return store.waitFor();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(store), "stop-recovery"));
+            return store.waitFor();
         } catch (IOException e) {
             throw new CliException(ExitCode.REFUSED, "the store's program cannot be run: " + e.getMessage());
         }
     }
 
     /** Passes SIGTERM on, which reaches only this process, unlike Ctrl-C. */
-private static void stop(Process store) {
-store.destroy();
-try { if (!store.waitFor(STOP_S, TimeUnit.SECONDS)) { store.destroyForcibly(); } }
-catch (InterruptedException interrupted) { Thread.currentThread().interrupt(); }
-}
+    private static void stop(Process store) {
+        store.destroy();
+        try {
+            if (!store.waitFor(STOP_S, TimeUnit.SECONDS)) {
+                store.destroyForcibly();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
 
-/** The arguments of the store's program. */
+    /** The arguments of the store's program. */
     private static List<String> arguments(Given given) {
         List<String> sources = given.texts("--from");
         List<String> arguments = new ArrayList<>();
@@ -93,7 +101,7 @@ catch (InterruptedException interrupted) { Thread.currentThread().interrupt(); }
         if (given.has("--list")) {
             require(!given.has("FILE") && !given.has("--timeline"), "--list takes neither a FILE nor --timeline");
             require(!given.has(ExcludedKeyspaces.OPTION), "--list does not take " + ExcludedKeyspaces.OPTION);
-arguments.add("--list");
+            arguments.add("--list");
             return arguments;
         }
         require(given.has("FILE"), "recover needs the FILE to write");

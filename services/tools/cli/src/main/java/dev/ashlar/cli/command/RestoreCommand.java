@@ -1,7 +1,5 @@
 package dev.ashlar.cli.command;
 
-import dev.ashlar.common.backup.BackupItem;
-import dev.ashlar.backup.restore.KeyspaceRestore;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -10,6 +8,7 @@ import java.util.List;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.restore.KeyspaceRestore;
 import dev.ashlar.backup.restore.RefusedException;
 import dev.ashlar.backup.restore.Restore;
 import dev.ashlar.cli.CliException;
@@ -24,11 +23,12 @@ import dev.ashlar.cli.syntax.Syntax;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.backup.BackupItem;
 
 /** {@code ashlar restore}: a backup into an empty cluster, or one keyspace of it into a running one. */
 public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
-private static final String RESUME = "What was restored stays; continue with --resume.";
+    private static final String RESUME = "What was restored stays; continue with --resume.";
 
     @Override
     public Syntax syntax() {
@@ -54,10 +54,16 @@ private static final String RESUME = "What was restored stays; continue with --r
                         "--separate-apis",
                         "Restore keys that /v1/kv and etcd's API shared into a cluster with several shards, where each"
                                 + " API has its own keys.")
-                .option(ONLY, "NAME", "Restore this keyspace alone, into a running cluster where it is deleted or empty.")
-.option("--as", "NAME", "With --only-keyspace: the keyspace to write, if it has another name.")
-.option("--prefix", "PREFIX", "With --only-keyspace: create the missing keys with this prefix while the keyspace is in use.")
-.examples(
+                .option(
+                        ONLY,
+                        "NAME",
+                        "Restore this keyspace alone, into a running cluster where it is deleted or empty.")
+                .option("--as", "NAME", "With --only-keyspace: the keyspace to write, if it has another name.")
+                .option(
+                        "--prefix",
+                        "PREFIX",
+                        "With --only-keyspace: create the missing keys with this prefix while the keyspace is in use.")
+                .examples(
                         "  ashlar restore ashlar-2026-01-31.backup",
                         "  ashlar restore --resume ashlar-2026-01-31.backup   after an interruption",
                         "  ashlar restore s3://my-bucket/ashlar/              the newest backup with keys",
@@ -68,18 +74,27 @@ private static final String RESUME = "What was restored stays; continue with --r
     @Override
     public int run(Session session, Given given) throws InterruptedException {
         checkSelection(given);
-PrintStream err = session.terminal().err();
+        PrintStream err = session.terminal().err();
         Restore.Options options = new Restore.Options(
                 given.has("--resume"), given.has("--separate-apis"), Duration.ofMillis(session.timeoutMs()));
         try (BackupSource source = BackupSource.of(given.text("FILE"), session.terminal());
                 ApiClient stores = session.busyStores()) {
-            if (given.has(ONLY)) { return restoreKeyspace(session, given, stores, source); }
-Contents backup = source.contents();
+            if (given.has(ONLY)) {
+                return restoreKeyspace(session, given, stores, source);
+            }
+            Contents backup = source.contents();
             Restore restore = new Restore(stores, source.file(), backup, options, note -> err.println("note: " + note));
             restore.check().ifPresent(why -> {
                 throw new RefusedException(why);
             });
-            return report(session, write(err, progress -> { restore.begin(); return restore.write(progress); }), options.resumes(), " To compare: `ashlar export --from FILE | ashlar diff -`.");
+            return report(
+                    session,
+                    write(err, progress -> {
+                        restore.begin();
+                        return restore.write(progress);
+                    }),
+                    options.resumes(),
+                    " To compare: `ashlar export --from FILE | ashlar diff -`.");
         } catch (RefusedException refused) {
             throw new CliException(ExitCode.REFUSED, refused.getMessage());
         } catch (IOException failed) {
@@ -90,29 +105,52 @@ Contents backup = source.contents();
     }
 
     private static void checkSelection(Given given) {
-if (given.has(ONLY) ? given.has("--separate-apis") : given.has("--as") || given.has("--prefix")) {
-throw new CliException(ExitCode.USAGE, "--as and --prefix need " + ONLY + ", and --separate-apis does not go with it; nothing was sent");
-}
-for (String option : List.of(ONLY, "--as")) {
-if (given.has(option) && (!BackupItem.isKeyspaceName(given.text(option)) || given.text(option).equals(Contents.DEFAULT))) {
-throw new CliException(ExitCode.USAGE, option + " needs the name of a keyspace other than default; nothing was sent." + " For keys of default, see `ashlar export --from`");
-}}}
+        if (given.has(ONLY) ? given.has("--separate-apis") : given.has("--as") || given.has("--prefix")) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--as and --prefix need " + ONLY + ", and --separate-apis does not go with it; nothing was sent");
+        }
+        for (String option : List.of(ONLY, "--as")) {
+            if (given.has(option)
+                    && (!BackupItem.isKeyspaceName(given.text(option))
+                            || given.text(option).equals(Contents.DEFAULT))) {
+                throw new CliException(
+                        ExitCode.USAGE,
+                        option + " needs the name of a keyspace other than default; nothing was sent."
+                                + " For keys of default, see `ashlar export --from`");
+            }
+        }
+    }
 
-private static int restoreKeyspace(Session session, Given given, ApiClient stores, BackupSource source) throws InterruptedException {
-PrintStream err = session.terminal().err();
-KeyspaceRestore restore = new KeyspaceRestore(stores, source.file(), source.contents(), given.text(ONLY), given.text(given.has("--as") ? "--as" : ONLY), err::println);
-boolean isOfPrefix = given.has("--prefix");
-Restore.Result result = write(err, progress -> isOfPrefix ? restore.prefix(given.text("--prefix"), progress) : restore.whole(given.has("--resume"), progress));
-return report(session, result, isOfPrefix, "");
-}
+    private static int restoreKeyspace(Session session, Given given, ApiClient stores, BackupSource source)
+            throws InterruptedException {
+        PrintStream err = session.terminal().err();
+        KeyspaceRestore restore = new KeyspaceRestore(
+                stores,
+                source.file(),
+                source.contents(),
+                given.text(ONLY),
+                given.text(given.has("--as") ? "--as" : ONLY),
+                err::println);
+        boolean isOfPrefix = given.has("--prefix");
+        Restore.Result result = write(
+                err,
+                progress -> isOfPrefix
+                        ? restore.prefix(given.text("--prefix"), progress)
+                        : restore.whole(given.has("--resume"), progress));
+        return report(session, result, isOfPrefix, "");
+    }
 
-/** The part of a restore that changes the cluster. */
-@FunctionalInterface
-private interface Writes { Restore.Result run(Progress progress) throws IOException, InterruptedException; }
+    /** The part of a restore that changes the cluster. */
+    @FunctionalInterface
+    private interface Writes {
+        Restore.Result run(Progress progress) throws IOException, InterruptedException;
+    }
 
-private static Restore.Result write(PrintStream err, Writes writes) throws InterruptedException {
-try { return writes.run(Progress.onTerminal(err, "restore"));
-} catch (IOException changed) {
+    private static Restore.Result write(PrintStream err, Writes writes) throws InterruptedException {
+        try {
+            return writes.run(Progress.onTerminal(err, "restore"));
+        } catch (IOException changed) {
             throw new CliException(
                     ExitCode.REFUSED,
                     "the backup changed while it was read: " + FileTrouble.of(changed) + ". " + RESUME);

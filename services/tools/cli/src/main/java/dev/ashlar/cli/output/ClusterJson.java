@@ -55,12 +55,13 @@ public final class ClusterJson {
 
     private static ArchiveStatus archive(JsonValue json) {
         List<String> warnings = new ArrayList<>();
-json.path("warnings").forEach(code -> warnings.add(code.asText()));
-return new ArchiveStatus(
+        json.path("warnings").forEach(code -> warnings.add(code.asText()));
+        return new ArchiveStatus(
                 json.path("enabled").asBoolean(),
                 json.path("from_ms").asLong(),
                 json.path("to_ms").asLong(),
-                json.path("gaps").asInt(), warnings);
+                json.path("gaps").asInt(),
+                warnings);
     }
 
     private static ClusterSummary summary(JsonValue json) {

@@ -1,7 +1,5 @@
 package dev.ashlar.cli.output;
 
-import java.util.stream.Collectors;
-import dev.ashlar.common.cluster.ArchiveWarning;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -9,9 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.ArchiveWarning;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
@@ -89,9 +89,12 @@ public final class ClusterTables {
         if (!archive.enabled()) {
             return Optional.empty();
         }
-        String warnings = ArchiveWarning.among(archive.warnings()).map(warning -> "; " + colors.alarm(warning.text())).collect(Collectors.joining());
-if (archive.toMs() == 0) {
-            return Optional.of("archive: " + colors.alarm("the archiver has reported no recoverable period") + warnings);
+        String warnings = ArchiveWarning.among(archive.warnings())
+                .map(warning -> "; " + colors.alarm(warning.text()))
+                .collect(Collectors.joining());
+        if (archive.toMs() == 0) {
+            return Optional.of(
+                    "archive: " + colors.alarm("the archiver has reported no recoverable period") + warnings);
         }
         Instant from = Instant.ofEpochSecond(Math.ceilDiv(archive.fromMs(), 1_000));
         Instant to = Instant.ofEpochSecond(archive.toMs() / 1_000);
@@ -99,7 +102,8 @@ if (archive.toMs() == 0) {
         String age = ageS + " s ago";
         return Optional.of("archive: recoverable from " + from + " to " + to + " ("
                 + (ageS >= ARCHIVE_OLD_S ? colors.alarm(age) : age) + ")"
-                + (archive.gaps() == 0 ? "" : archive.gaps() == 1 ? ", 1 gap" : ", " + archive.gaps() + " gaps") + warnings);
+                + (archive.gaps() == 0 ? "" : archive.gaps() == 1 ? ", 1 gap" : ", " + archive.gaps() + " gaps")
+                + warnings);
     }
 
     /** Disk use against capacity, such as {@code 7% of 1.0 GiB}. */
