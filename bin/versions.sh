@@ -19,18 +19,22 @@ read_versions() {
         if (image[i] != image[i + 1]) change(image[i + 1], image[i], i)
         if (partition[i] == 0) on_all_pods = 1
       }
+      if (previous == image[1]) previous_commit = "none"
+      # A canary returns to the version that the pods below its partition still run.
+      if (set_by == "release" && !on_all_pods && replaced != "") { previous_commit = replaced; skipped = "" }
       print set_by, set_in, previous_commit, skipped
     }
-    function change(old, new, i) {
-      set_in = commit[i]
-      set_by = step[i] != "" ? step[i] : !(new in good) ? "hand" : new == previous ? "revert" : "downgrade"
+    function change(old, new, i,    later) {
+      set_in = commit[i]; replaced = commit[i + 1]
+      set_by = step[i] != "" ? step[i] : !good[new] ? "hand" : new == previous ? "revert" : "downgrade"
       if (set_by != "hand") delete rolled_back[new]
       if (set_by != "hand" && set_by != "release") {
         rolled_back[old] = 1
-        delete good[old]
-      } else if (old != "" && (set_by == "release" || (on_all_pods && !(old in rolled_back)))) {
-        # A release always returns to the version that it replaced, which the pods below its partition still run.
-        good[old] = 1; previous = old; previous_commit = commit[i + 1]; skipped = ""
+        good[old] = 0
+        for (later in good) if (good[later] < good[new]) good[later] = 0
+      } else if (old != "" && (set_by == "release" || on_all_pods) && !(old in rolled_back)) {
+        # `good` has the line at which a version was replaced, so later versions have lower numbers.
+        good[old] = i; previous = old; previous_commit = commit[i + 1]; skipped = ""
       } else skipped = skipped " " old
       on_all_pods = 0
     }') || die "cannot read the history of $version_file, since git or awk has failed; nothing was changed"

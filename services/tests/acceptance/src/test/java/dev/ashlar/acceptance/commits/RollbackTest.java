@@ -51,6 +51,21 @@ class RollbackTest {
     }
 
     @Test
+    void aFinishedReleaseAlsoSkipsAVersionThatWasRolledBack() throws Exception {
+        push("1.0", "bad", "1.0", "bad");
+        user.run("bin/rollout release 2.0");
+
+        rollsBackTo("1.0");
+    }
+
+    @Test
+    void anUpgradeAfterADowngradeIsNoRevert() throws Exception {
+        push("1.0", "2.0", "3.0", "1.0", "2.0");
+
+        rollsBackTo("1.0");
+    }
+
+    @Test
     void doesNotUndoARevert() throws Exception {
         push("1.0", "bad");
         user.run("git revert --no-edit HEAD && git push -q origin main");

@@ -138,12 +138,17 @@ class CiTest {
         assertThat(ended.text()).contains("no test tools in nowhere").doesNotContain("ran test");
     }
 
+    @Test
+    void aCiSystemMustHaveTheTools() throws Exception {
+        assertThat(script(inAClone("CI=true .ci/run")).code()).isEqualTo(2);
+    }
+
     /** The real scripts with a GraalVM but no outside tools. Nothing is installed, and make only prints its goals. */
     private static String inAClone(String command) {
         return """
                 mkdir clone && mv .ci bin services clone && cd clone && cp '%s/.ci/parts' .ci
                 echo 'install_programs() { :; }; make() { echo "ran $*"; }' >> .ci/common
-                unset TEST_TOOLS; GRAALVM_HOME=graalvm %s
+                unset TEST_TOOLS CI; GRAALVM_HOME=graalvm %s
                 """.formatted(ROOT, command);
     }
 
