@@ -143,7 +143,7 @@ public final class ClusterGroup implements AutoCloseable {
     /** The raised {@link Alarms} of this coordinator. */
     public List<String> alarms() {
         List<String> alarms = new ArrayList<>();
-        (diskFull() ? Optional.of(Alarms.DISK_FULL) : pulse().diskAlarm()).ifPresent(alarms::add);
+        (diskFull() ? Optional.of(Alarms.DISK_FULL) : pulse().speedAlarm()).ifPresent(alarms::add);
         if (ConnectionGuard.descriptorsLow()) {
             alarms.add(Alarms.DESCRIPTORS_LOW);
         }

@@ -99,7 +99,7 @@ public final class Observations {
                         beat.diskFreeBytes(),
                         Readiness.of(beat.readiness()),
                         readySinceMs(beat, series, nowMs),
-                        diskTroubleMs(beat, series, nowMs),
+                        troubleMs(beat, series, nowMs),
                         beat.load(),
                         beat.rollout(),
                         beat.archive()));
@@ -161,13 +161,13 @@ public final class Observations {
         return before.map(seen -> Math.min(seen.readySinceMs(), nowMs)).orElse(StoreSeen.ALWAYS);
     }
 
-    private static Map<String, Long> diskTroubleMs(HeartbeatRequest beat, Optional<StoreSeen> before, long nowMs) {
-        Map<String, Long> told =
-                new HashMap<>(before.map(StoreSeen::diskTroubleMs).orElse(Map.of()));
+    private static Map<String, Long> troubleMs(HeartbeatRequest beat, Optional<StoreSeen> before, long nowMs) {
+        Map<String, Long> told = new HashMap<>(before.map(StoreSeen::troubleMs).orElse(Map.of()));
         for (String alarm : beat.alarms()) {
             if (alarm.equals(Alarms.DISK_FULL)
                     || alarm.equals(Alarms.DISK_SLOW)
                     || alarm.equals(Alarms.DISK_DEGRADED)
+                    || alarm.equals(Alarms.LINK_SLOW)
                     || alarm.startsWith(Alarms.NO_ROOM_FOR_SNAPSHOT)) {
                 told.put(alarm, nowMs);
             }

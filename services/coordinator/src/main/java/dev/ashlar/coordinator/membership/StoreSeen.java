@@ -23,8 +23,8 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  * @param readiness as the store reports it
  * @param readySinceMs when the store first reported in this series that it is ready; {@link #ALWAYS} when it always
  *     did, {@link #NEVER} while it reports that it is starting
- * @param diskTroubleMs when the store last reported in this series that its disk is full, slow or lacks space for a
- *     snapshot, by alarm
+ * @param troubleMs when the store last reported in this series that its disk is full, slow or lacks space for a
+ *     snapshot, or that its link is slow, by alarm
  * @param load null from a version that does not report it
  * @param rollout null when the store does not know its StatefulSet
  * @param archive null when the store expects no archiver
@@ -41,7 +41,7 @@ public record StoreSeen(
         long diskFreeBytes,
         Readiness readiness,
         long readySinceMs,
-        Map<String, Long> diskTroubleMs,
+        Map<String, Long> troubleMs,
         StoreLoad load,
         RolloutTarget rollout,
         ArchiveStatus archive) {
@@ -64,7 +64,7 @@ public record StoreSeen(
             long diskFreeBytes,
             Readiness readiness,
             long readySinceMs,
-            Map<String, Long> diskTroubleMs) {
+            Map<String, Long> troubleMs) {
         this(
                 incarnation,
                 lastMs,
@@ -77,7 +77,7 @@ public record StoreSeen(
                 diskFreeBytes,
                 readiness,
                 readySinceMs,
-                diskTroubleMs,
+                troubleMs,
                 null,
                 null,
                 null);
@@ -112,7 +112,7 @@ public record StoreSeen(
         replicas = Map.copyOf(replicas);
         orphans = List.copyOf(orphans);
         alarms = List.copyOf(alarms);
-        diskTroubleMs = Map.copyOf(diskTroubleMs);
+        troubleMs = Map.copyOf(troubleMs);
     }
 
     /**
@@ -124,21 +124,24 @@ public record StoreSeen(
     }
 
     /**
-     * Why no leadership should move to this store because of its disk, as text; empty when one may. A disk that hung
+     * Why no leadership should move to this store because of its disk or link, as text; empty when one may. A disk that hung
      * may hang again.
      */
-    public String diskTroubleAt(long nowMs) {
+    public String troubleAt(long nowMs) {
         if (!hasDiskSpaceAt(nowMs)) {
             return "a full disk";
+        }
+        if (!isPast(Alarms.LINK_SLOW, Timing.LINK_STEADY_MS, nowMs)) {
+            return "a slow link";
         }
         boolean fast = isPast(Alarms.DISK_SLOW, Timing.DISK_STEADY_MS, nowMs)
                 && isPast(Alarms.DISK_DEGRADED, Timing.DISK_STEADY_MS, nowMs);
         return fast ? "" : "a slow disk";
     }
 
-    /** Whether the disk can take the writes of a leader. */
+    /** Whether the disk and the link can take the writes of a leader. */
     public boolean takesWritesAt(long nowMs) {
-        return diskTroubleAt(nowMs).isEmpty();
+        return troubleAt(nowMs).isEmpty();
     }
 
     /**
@@ -150,7 +153,7 @@ public record StoreSeen(
     }
 
     private boolean isPast(String alarm, long forMs, long nowMs) {
-        Long toldMs = diskTroubleMs.get(alarm);
+        Long toldMs = troubleMs.get(alarm);
         return toldMs == null || nowMs - toldMs >= forMs;
     }
 

@@ -26,6 +26,9 @@ public final class Timing {
      */
     public static final long DISK_STEADY_MS = 60_000;
 
+    /** Time without leaderships after the alarm about a slow link. The store would not hand over again any sooner. */
+    public static final long LINK_STEADY_MS = 600_000;
+
     /** How long a store gets no replica of a shard after it lacked the disk space for one, in milliseconds. */
     public static final long REPLICA_RETRY_MS = 600_000;
 

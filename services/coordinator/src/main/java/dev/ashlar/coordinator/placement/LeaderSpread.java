@@ -190,7 +190,7 @@ public final class LeaderSpread {
             return store.name() + " is not serving";
         }
         return shouldMoveLeadership(shard, store)
-                ? store.name() + " has " + observed.store(store).orElseThrow().diskTroubleAt(nowMs)
+                ? store.name() + " has " + observed.store(store).orElseThrow().troubleAt(nowMs)
                 : "spreads leaders evenly";
     }
 }

@@ -15,6 +15,7 @@ import dev.ashlar.common.cluster.Alarms;
  *     up the leadership of every group that another replica can lead
  * @param diskDegraded whether syncs have been slow for seconds, without {@code diskSlow}. The process then gives up
  *     the leadership of every group whose other voters are much faster
+ * @param linkSlow whether a leader of this process has recently found its links to all other voters congested
  */
 public record Pulse(
         long silenceMs,
@@ -22,16 +23,20 @@ public record Pulse(
         long longestTurnMs,
         long longestSyncMs,
         boolean diskSlow,
-        boolean diskDegraded) {
+        boolean diskDegraded,
+        boolean linkSlow) {
     /** Longer than any pause of a working disk or of a machine that still serves requests. */
     private static final long SILENCE_MS_MAX = 60_000;
 
-    /** The alarm about the speed of the disk, if one is raised. */
-    public Optional<String> diskAlarm() {
+    /** The alarm about the speed of the disk, or else of the link, if one is raised. */
+    public Optional<String> speedAlarm() {
         if (diskSlow) {
             return Optional.of(Alarms.DISK_SLOW);
         }
-        return diskDegraded ? Optional.of(Alarms.DISK_DEGRADED) : Optional.empty();
+        if (diskDegraded) {
+            return Optional.of(Alarms.DISK_DEGRADED);
+        }
+        return linkSlow ? Optional.of(Alarms.LINK_SLOW) : Optional.empty();
     }
 
     /** Whether the engine still takes turns. If not, only a restart of the process helps. */

@@ -85,6 +85,10 @@ public class StoreGauges {
                 .description("1 while the alarm is raised")
                 .tag("name", "disk_degraded")
                 .register(registry);
+        Gauge.builder("ashlar_alarm", replicas, all -> pulse(all, pulse -> pulse.linkSlow() ? 1 : 0))
+                .description("1 while the alarm is raised")
+                .tag("name", "link_slow")
+                .register(registry);
         Gauge.builder("ashlar_log_sync_longest_seconds", replicas, all -> pulse(all, Pulse::longestSyncMs) / 1_000)
                 .description("Longest sync of the log in the last minutes")
                 .register(registry);

@@ -304,7 +304,7 @@ public class StoreNode {
         if (replicas.diskFull()) {
             alarms.add(Alarms.DISK_FULL);
         }
-        replicas.pulse().flatMap(Pulse::diskAlarm).ifPresent(alarms::add);
+        replicas.pulse().flatMap(Pulse::speedAlarm).ifPresent(alarms::add);
         replicas.all().stream()
                 .filter(replica -> replica.group().lacksDiskSpace())
                 .forEach(replica -> alarms.add(Alarms.NO_ROOM_FOR_SNAPSHOT + replica.shard()));

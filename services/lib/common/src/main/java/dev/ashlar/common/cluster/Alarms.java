@@ -11,6 +11,9 @@ public final class Alarms {
     /** Syncs are too slow for a leader, but fast enough for a voter. */
     public static final String DISK_DEGRADED = "disk_degraded";
 
+    /** The link to the peers is too slow for a leader. */
+    public static final String LINK_SLOW = "link_slow";
+
     /** The store lacks the disk space to receive a replica; the number of the shard follows. */
     public static final String NO_ROOM_FOR_SNAPSHOT = "no_room_for_snapshot:";
 

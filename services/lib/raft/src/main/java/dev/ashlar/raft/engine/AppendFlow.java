@@ -32,6 +32,13 @@ final class AppendFlow {
     /** The smallest limit for the entries of a request. */
     private static final long LIMIT_BYTES_MIN = 512 << 10;
 
+    /** A request of this size is slow if it takes {@link #SLOW_NANOS}, and {@link #SLOW_NANOS_PER_BYTE}: under 4 MB/s. */
+    private static final long LARGE_BYTES = 128 << 10;
+
+    private static final long SLOW_NANOS = 250_000_000;
+    private static final long SLOW_NANOS_PER_BYTE = 250;
+    private static final long CONGESTED_AFTER_NANOS = 5_000_000_000L;
+
     private final Timing timing;
     /** MicroRaft has a new key for each member and term. */
     private final Map<FollowerState, Window> windows = new WeakHashMap<>();
@@ -45,6 +52,21 @@ final class AppendFlow {
         private long sentBytes;
         private long sentNanos;
         private boolean awaitsDisk;
+        /** Time spent on slow requests that followed each other without a pause, and the end of the last one. */
+        private long slowNanos;
+
+        private long slowUntilNanos;
+
+        private void acknowledged(long nowNanos) {
+            if (sentBytes >= LARGE_BYTES) {
+                long took = nowNanos - sentNanos;
+                boolean slow = !awaitsDisk && took >= Math.max(SLOW_NANOS, sentBytes * SLOW_NANOS_PER_BYTE);
+                long before = sentNanos - slowUntilNanos <= SLOW_NANOS ? slowNanos : 0;
+                // One pause of a process must not count as congestion.
+                slowNanos = slow ? before + Math.min(took, CONGESTED_AFTER_NANOS / 4) : 0;
+                slowUntilNanos = nowNanos;
+            }
+        }
     }
 
     AppendFlow(Timing timing) {
@@ -97,8 +119,19 @@ final class AppendFlow {
                 : window.sentBytes * (timing.electionTimeoutNanos() / 2) / Math.max(1, nowNanos - window.sentNanos);
         window.limitBytes = Math.clamp(lost ? 0 : fitting, LIMIT_BYTES_MIN, Codec.APPEND_BYTES_SOFT_MAX);
         window.sequence = 0;
+        if (!lost) {
+            window.acknowledged(nowNanos);
+        }
         // MicroRaft would wait for the response to the last probe.
         follower.resetRequestBackoff();
         return lost;
+    }
+
+    /** Whether large requests have kept the link to a follower busy for seconds, at a low rate. */
+    boolean isCongested(FollowerState follower, long nowNanos) {
+        Window window = windows.get(follower);
+        return window != null
+                && window.slowNanos >= CONGESTED_AFTER_NANOS
+                && nowNanos - window.slowUntilNanos < timing.electionTimeoutNanos();
     }
 }

@@ -55,6 +55,9 @@ final class Engine {
     /** Delay before the engine retries a state whose disk was full. */
     private static final long DISK_FULL_RETRY_NANOS = 500_000_000;
 
+    /** How long the alarm about a slow link outlasts its evidence, which ends with the leadership. */
+    private static final long LINK_ALARM_NANOS = 30_000_000_000L;
+
     private final LongSupplier clock;
     private final Random random;
     private final SharedLog log;
@@ -93,6 +96,7 @@ final class Engine {
 
     private volatile String fault = "";
     private volatile boolean blocked;
+    private volatile long linkAlarmUntilNanos = Long.MIN_VALUE;
 
     Engine(LongSupplier clock, Random random, SharedLog log, Syncer syncer, PeerTransport transport, Runnable wake) {
         this.clock = clock;
@@ -142,7 +146,12 @@ final class Engine {
                 TimeUnit.NANOSECONDS.toMillis(watch.longestNanos(now)),
                 TimeUnit.NANOSECONDS.toMillis(syncs.at(now)),
                 diskSlow,
-                !diskSlow && diskSpeed.isAlarmed(now));
+                !diskSlow && diskSpeed.isAlarmed(now),
+                now < linkAlarmUntilNanos);
+    }
+
+    void raiseLinkAlarm() {
+        linkAlarmUntilNanos = clock.getAsLong() + LINK_ALARM_NANOS;
     }
 
     void onSync(LongConsumer listener) {

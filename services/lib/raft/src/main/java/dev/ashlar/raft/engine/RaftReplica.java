@@ -54,6 +54,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     private final Leadership leadership;
     private final OwnCopy ownCopy;
     private final DiskHandOver diskHandOver;
+    private final LinkHandOver linkHandOver;
     private final DamageHandOver damageHandOver;
     private final ProgressTracker progress;
     private final Proposals proposals;
@@ -94,6 +95,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.damageHandOver = new DamageHandOver(this, timing);
         this.diskHandOver = new DiskHandOver(engine, leadership);
         this.progress = new ProgressTracker(timing);
+        this.linkHandOver = new LinkHandOver(engine, this, port.flow());
         this.proposals = new Proposals(engine, state.costs(), this::replicate, () -> engine.proposeLater(this));
         this.status = new StatusBoard(id, local, state.appliedIndex(), this::leadershipLost);
         this.applier = new Applier(state, engine, applyThread, this);
@@ -333,6 +335,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
             diskHandOver.check(-1 - applier.visibility().index(), engine.now());
         } else if (engine.diskSpeed().isDegraded()) {
             diskHandOver.checkDegraded();
+        } else if (leads()) {
+            linkHandOver.check();
         }
     }
 

@@ -124,7 +124,7 @@ class SlowDiskTest extends SimClusterTest {
     }
 
     private Optional<String> alarm(SimNode node) {
-        return node.engine().pulse(cluster.timing.electionTimeoutNanos()).diskAlarm();
+        return node.engine().pulse(cluster.timing.electionTimeoutNanos()).speedAlarm();
     }
 
     private void writeFor(int seconds) {

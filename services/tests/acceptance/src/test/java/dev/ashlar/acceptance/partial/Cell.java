@@ -23,8 +23,8 @@ record Cell(Fault fault, Target target, boolean stops) {
     }
 
     /**
-     * Pattern of the reason that the status gives beside the name of the sick process. Empty for a leader's slow link: it slows
-     * the whole group down, so no member falls behind.
+     * Pattern of the reason that the status gives beside the name of the sick process. Empty for a coordinator's slow link,
+     * which delays nothing.
      */
     Optional<String> reason() {
         String unreachable = "does not (follow|respond)";
@@ -34,7 +34,11 @@ record Cell(Fault fault, Target target, boolean stops) {
             case FULL_DISK -> Optional.of("disk_full");
             case IO_ERROR -> Optional.of(unreachable + "|down|silent|suspect");
             case SLOW_LINK ->
-                target == Target.FOLLOWER ? Optional.of(unreachable + "|to store an entry") : Optional.empty();
+                switch (target) {
+                    case LEADER -> Optional.of("link_slow");
+                    case FOLLOWER -> Optional.of(unreachable + "|to store an entry");
+                    case COORDINATOR -> Optional.empty();
+                };
             case ONE_WAY_LINK, CUT_FROM_PEER -> Optional.of(unreachable);
             case DESCRIPTORS -> Optional.of("descriptors_low");
             case DAMAGED_BLOCK -> Optional.of(target == Target.COORDINATOR ? unreachable : "damaged");

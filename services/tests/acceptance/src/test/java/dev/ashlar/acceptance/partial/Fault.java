@@ -53,10 +53,10 @@ enum Fault {
             }
             case SLOW_LINK -> {
                 network.slowDown(victim);
-                if (victim.isStore()) {
-                    // A leader sends each entry twice.
-                    int copies = victim == roles.leader() ? 2 : 1;
-                    write(roles.leader(), FaultyCluster.KEYSPACE, BACKLOG_S * Network.SLOW_BYTES_PER_S / copies);
+                if (victim.isStore() && victim == roles.leader()) {
+                    congest(cluster, victim);
+                } else if (victim.isStore()) {
+                    write(roles.leader(), FaultyCluster.KEYSPACE, BACKLOG_S * Network.SLOW_BYTES_PER_S);
                 }
                 yield network::repair;
             }
@@ -74,6 +74,18 @@ enum Fault {
                 yield () -> {};
             }
         };
+    }
+
+    /** Keeps a leader's link busy until the leader has handed over. */
+    private static void congest(FaultyCluster cluster, ServerProcess leader) {
+        String value = "v".repeat(5 * VALUE_BYTES);
+        Probe writer = new Probe("large puts", Duration.ZERO, () -> FaultyCluster.api(leader)
+                .send("PUT", FaultyCluster.KEYSPACE + "/kv/bulk", value));
+        try {
+            cluster.local().await("a new leader", () -> cluster.local().leaderOf("any") != leader);
+        } finally {
+            writer.stop();
+        }
     }
 
     private static void write(ServerProcess store, String keyspace, int bytes) {

@@ -37,14 +37,13 @@ class PartialFaultsTest {
 
     @TestFactory
     Stream<DynamicTest> matrix() {
-        List<List<Cell>> rows = Stream.of(Fault.values())
-                .flatMap(fault -> Stream.of(Cell.Target.values()).map(target -> selected(fault, target)))
-                .toList();
-        rows.stream().flatMap(List::stream).forEach(cell -> results.put(cell, new CompletableFuture<>()));
+        Stream.of(Fault.values())
+                .flatMap(fault -> Stream.of(Cell.Target.values()).flatMap(target -> selected(fault, target).stream()))
+                .forEach(cell -> results.put(cell, new CompletableFuture<>()));
         assertThat(results).as("cells that match '%s'", CELLS).isNotEmpty();
 
         ExecutorService clusters = Executors.newFixedThreadPool(CLUSTERS);
-        rows.forEach(row -> clusters.execute(() -> run(row)));
+        results.keySet().forEach(cell -> clusters.execute(() -> run(cell)));
 
         return results.entrySet().stream()
                 .map(cell -> DynamicTest.dynamicTest(cell.getKey().name(), () -> assertThat(
@@ -60,22 +59,14 @@ class PartialFaultsTest {
                 .toList();
     }
 
-    /** Runs cells on one cluster until one fails, and the remaining ones on another. Only a failure leaves logs. */
-    private void run(List<Cell> cells) {
-        if (cells.isEmpty()) {
-            return;
-        }
-        String name = "partial-" + cells.getFirst().name().replace('/', '-');
+    /** Runs a cell on a new cluster, since a sick store gets no leadership for minutes. Only a failure leaves logs. */
+    private void run(Cell cell) {
+        String name = "partial-" + cell.name().replace('/', '-');
         Path logs = Path.of("target", "acceptance-logs", name);
-        int at = 0;
         CellRun.Result result;
         try {
             try (FaultyCluster cluster = new FaultyCluster(name)) {
-                result = new CellRun(cells.get(at), cluster).run();
-                while (result.violations().isEmpty() && at + 1 < cells.size()) {
-                    report(cells.get(at++), result, logs);
-                    result = new CellRun(cells.get(at), cluster).run();
-                }
+                result = new CellRun(cell, cluster).run();
             }
             if (result.violations().isEmpty()) {
                 FileTree.delete(logs);
@@ -83,8 +74,7 @@ class PartialFaultsTest {
         } catch (IOException | InterruptedException | RuntimeException | Error failed) {
             result = new CellRun.Result("not measured", List.of(failed.toString()));
         }
-        report(cells.get(at), result, logs);
-        run(cells.subList(at + 1, cells.size()));
+        report(cell, result, logs);
     }
 
     private void report(Cell cell, CellRun.Result result, Path logs) {
