@@ -49,7 +49,7 @@ final class ResumingDownload extends InputStream {
             try {
                 return length == 0 ? 0 : readBody(into, offset, length);
             } catch (IOException | SdkException broken) {
-                body.abort();
+                discardBody();
                 failure = attempt < retries.attempts()
                         ? resume(attempt + 1)
                         : Optional.of(new IOException(
@@ -59,6 +59,15 @@ final class ResumingDownload extends InputStream {
             }
         }
         throw failure.get();
+    }
+
+    private void discardBody() {
+        body.abort();
+        try {
+            body.close();
+        } catch (IOException | SdkException broken) {
+            // The connection has failed already, and the caller handles that failure.
+        }
     }
 
     private int readBody(byte[] into, int offset, int length) throws IOException {
