@@ -85,17 +85,17 @@ final class Maintenance implements Worker.Job {
         if (nanos.getAsLong() - tidyDueNanos >= 0) {
             tidy();
         }
-        if (nanos.getAsLong() - checkDueNanos >= 0) {
-            checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
-            checkBase();
-        }
-        draft = draft.filter(begun -> begun.from().chain().equals(last.chain())
-                && last.fromMs() - begun.from().fromMs() < Retention.LAG_MS);
-        if (draft.isEmpty() && !needsBase(last)) {
-            state.set(ArchiveWarning.BASE_FAILING, false);
-            return CHECK_MS;
-        }
         try {
+            if (nanos.getAsLong() - checkDueNanos >= 0) {
+                checkDueNanos = nanos.getAsLong() + BASE_CHECK_NANOS;
+                checkBase();
+            }
+            draft = draft.filter(begun -> begun.from().chain().equals(last.chain())
+                    && last.fromMs() - begun.from().fromMs() < Retention.LAG_MS);
+            if (draft.isEmpty() && !needsBase(last)) {
+                state.set(ArchiveWarning.BASE_FAILING, false);
+                return CHECK_MS;
+            }
             if (draft.isEmpty()) {
                 draft = Optional.of(new Draft(
                         last, ObjectName.newId(), source.discover().shards(), nanos.getAsLong(), new ArrayList<>()));

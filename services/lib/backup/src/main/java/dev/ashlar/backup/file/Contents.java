@@ -206,9 +206,16 @@ public final class Contents {
         return allKeys() > (mark.isPresent() ? 1 : 0) ? Optional.empty() : Optional.of("has no keys");
     }
 
-    /** What a partial backup lacks, as a predicate. Such a backup is restored only when the user names its file. */
+    /** What a partial backup lacks, as a predicate. */
     public Optional<String> omission() {
         ExcludedKeyspaces excluded = ExcludedKeyspaces.of(header());
         return excluded.isEmpty() ? Optional.empty() : Optional.of("lacks " + excluded.words());
+    }
+
+    /** Why an older backup is the better source of one keyspace, or of everything if none is named. */
+    public Optional<String> unfitFor(Optional<String> keyspace) {
+        boolean matters =
+                keyspace.map(ExcludedKeyspaces.of(header()).names()::contains).orElse(true);
+        return shortcoming().or(() -> omission().filter(_ -> matters));
     }
 }

@@ -329,6 +329,15 @@ class ShipperTest {
     }
 
     @Test
+    void aLogThatCannotBeMeasuredIsReported() throws Exception {
+        new Run().write().maintain();
+        Run next = new Run().write("a");
+        refuse("list", 403, "AccessDenied");
+
+        assertThat(next.maintain().state.status().warnings()).containsExactly("base_failing");
+    }
+
+    @Test
     void aMissingPermissionToDeleteIsReported() throws Exception {
         Run run = new Run().write().maintain();
         source.released = 2;

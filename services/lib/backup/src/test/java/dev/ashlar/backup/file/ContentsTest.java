@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 import org.junit.jupiter.api.Test;
 
@@ -53,5 +54,15 @@ class ContentsTest {
                 Progress.inLog(new PrintStream(log, true, StandardCharsets.UTF_8), "verify"));
 
         assertThat(log.toString(StandardCharsets.UTF_8)).contains("verify: done, 2 keys");
+    }
+
+    @Test
+    void aPartialBackupIsFitForTheKeyspacesThatItHas() throws IOException {
+        Contents partial = Contents.verify(
+                new ByteArrayInputStream(Samples.partialBackup(1, Samples.item("a", "1"))), Samples.silent());
+
+        assertThat(partial.unfitFor(Optional.of("team-b"))).isEmpty();
+        assertThat(partial.unfitFor(Optional.of("team-a"))).contains("lacks the keyspace team-a");
+        assertThat(partial.unfitFor(Optional.empty())).isPresent();
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Download;
@@ -25,15 +26,15 @@ import dev.ashlar.cli.Terminal;
  */
 record BackupSource(String name, Path file, Contents contents, boolean isTemporary) implements AutoCloseable {
     /** @param argument a file, {@code -}, {@code s3://BUCKET/KEY}, or {@code s3://BUCKET/FOLDER/} for the newest backup with keys */
-    static BackupSource of(String argument, Terminal terminal) throws IOException {
-        BackupSource source = open(argument, terminal, true);
+    static BackupSource of(String argument, Optional<String> keyspace, Terminal terminal) throws IOException {
+        BackupSource source = open(argument, terminal, backup -> backup.unfitFor(keyspace));
         warn(source.name, source.contents, terminal);
         return source;
     }
 
     /** As {@link #of}, but a folder stands for its newest backup, with or without keys. */
     static BackupSource newest(String argument, Terminal terminal) throws IOException {
-        return open(argument, terminal, false);
+        return open(argument, terminal, _ -> Optional.empty());
     }
 
     /** Warns of a backup that the Jobs would neither keep nor restore. */
@@ -44,7 +45,8 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
                         + ". If the cluster has lost its data, keep the older backups and restore one of them"));
     }
 
-    private static BackupSource open(String argument, Terminal terminal, boolean needsKeys) throws IOException {
+    private static BackupSource open(String argument, Terminal terminal, Function<Contents, Optional<String>> unfit)
+            throws IOException {
         if (!argument.equals("-") && !S3Location.isS3(argument)) {
             return new BackupSource(argument, Path.of(argument), verify(Path.of(argument), terminal), false);
         }
@@ -60,7 +62,7 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
             S3Location location = S3Location.parse(argument);
             try (Bucket bucket = bucket(location, terminal)) {
                 return location.name().isEmpty()
-                        ? choose(bucket, copy, terminal, needsKeys)
+                        ? choose(bucket, copy, terminal, unfit)
                         : download(bucket, location.name(), copy, terminal);
             }
         } catch (IOException | RuntimeException failed) {
@@ -69,15 +71,16 @@ record BackupSource(String name, Path file, Contents contents, boolean isTempora
         }
     }
 
-    private static BackupSource choose(Bucket bucket, Path copy, Terminal terminal, boolean needsKeys)
+    private static BackupSource choose(
+            Bucket bucket, Path copy, Terminal terminal, Function<Contents, Optional<String>> unfit)
             throws IOException {
         List<StoredBackup> backups = bucket.list();
         String rank = "the newest backup is ";
         for (StoredBackup backup : backups) {
             terminal.err().println(rank + bucket.address(backup.name()));
             BackupSource source = download(bucket, backup.name(), copy, terminal);
-            Optional<String> shortcoming = source.contents.shortcoming().or(source.contents::omission);
-            if (!needsKeys || shortcoming.isEmpty()) {
+            Optional<String> shortcoming = unfit.apply(source.contents);
+            if (shortcoming.isEmpty()) {
                 return source;
             }
             terminal.err().println("skipped, because it " + shortcoming.get());

@@ -114,7 +114,8 @@ public final class ExportCommand implements Command {
         Optional<String> keyspace = root.namedKeyspace();
         Predicate<String> selected = given.has("--exact") ? prefix::equals : key -> key.startsWith(prefix);
         AtomicLong count = new AtomicLong();
-        try (BackupSource source = BackupSource.of(given.text("--from"), root.terminal())) {
+        try (BackupSource source =
+                BackupSource.of(given.text("--from"), Optional.of(root.keyspace()), root.terminal())) {
             Contents backup = source.contents();
             if (keyspace.isPresent()
                     && backup.keyspaces().stream()

@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
@@ -77,7 +78,8 @@ public final class RestoreCommand implements Command {
         PrintStream err = session.terminal().err();
         Restore.Options options = new Restore.Options(
                 given.has("--resume"), given.has("--separate-apis"), Duration.ofMillis(session.timeoutMs()));
-        try (BackupSource source = BackupSource.of(given.text("FILE"), session.terminal());
+        try (BackupSource source = BackupSource.of(
+                        given.text("FILE"), Optional.of(ONLY).filter(given::has).map(given::text), session.terminal());
                 ApiClient stores = session.busyStores()) {
             if (given.has(ONLY)) {
                 return restoreKeyspace(session, given, stores, source);
