@@ -23,6 +23,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.Phase;
@@ -357,7 +358,7 @@ public class CoordinatorNode {
 
     /** Gives up a damaged disk if the other coordinators can replace it, as they replace a lost one. */
     private void exitToRejoin(String damage) throws IOException, InterruptedException {
-        if (!Rejoin.isSafe(config.name(), content.formation().orElseThrow(), config.expect(), askPeers())) {
+        if (!mayRejoin()) {
             throw new IOException(
                     damage + ". Nothing was changed. This coordinator rebuilds itself when it starts while"
                             + " a majority of the coordinators serves");
@@ -368,6 +369,10 @@ public class CoordinatorNode {
                         + " others as a new member. The damage: %s",
                 aside, damage);
         exit();
+    }
+
+    private boolean mayRejoin() throws InterruptedException {
+        return Rejoin.isSafe(config.name(), content.formation().orElseThrow(), config.expect(), askPeers());
     }
 
     private void decideFormation() throws IOException, InterruptedException {
@@ -449,10 +454,12 @@ public class CoordinatorNode {
         });
     }
 
-    private void checkForFaults() {
+    private void checkForFaults() throws InterruptedException {
         String fault = running.group().fault();
         if (!fault.isEmpty()) {
             exit("the Raft engine failed: " + fault);
+        } else if (running.group().alarms().contains(Alarms.STATE_DAMAGED) && mayRejoin()) {
+            exit("a file of the state is damaged, and the other coordinators can rebuild it");
         }
     }
 

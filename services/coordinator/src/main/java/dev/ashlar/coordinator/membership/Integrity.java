@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.coordinator.state.ReplicaRecord;
@@ -30,8 +32,9 @@ import dev.ashlar.coordinator.state.ShardRecord;
 final class Integrity {
     private static final int INDEXES_KEPT = 8;
 
-    /** RocksDB's status for a wrong checksum, which stores of all releases quote. */
-    private static final String CORRUPTION = "Corruption";
+    /** RocksDB's texts for a wrong checksum and an unreadable sector, which stores of all releases quote. */
+    private static final Predicate<String> CORRUPTION =
+            Pattern.compile("Corruption|pread.*Input/output error").asPredicate();
 
     private final SortedMap<Long, Map<Long, String>> byIndex = new TreeMap<>();
     private final Map<Long, String> damaged = new HashMap<>();
@@ -40,9 +43,8 @@ final class Integrity {
     /** Records a store's verification of the replica that the map assigns to it. */
     void add(ShardRecord shard, ReplicaCheck check) {
         if (!check.damage().isEmpty()) {
-            reported.merge(check.replica(), check.damage(), (old, now) -> old.contains(CORRUPTION) ? old : now);
-        } else if (check.index() > 0
-                || !reported.getOrDefault(check.replica(), "").contains(CORRUPTION)) {
+            reported.merge(check.replica(), check.damage(), (old, now) -> CORRUPTION.test(old) ? old : now);
+        } else if (check.index() > 0 || !CORRUPTION.test(reported.getOrDefault(check.replica(), ""))) {
             reported.remove(check.replica());
         }
         if (check.index() <= 0 || check.checksum().isEmpty()) {

@@ -99,6 +99,7 @@ class IntegrityTest {
     @CsvSource({
         "IOError Too many open files,        0, false",
         "Corruption block checksum mismatch, 0, true",
+        "While pread 7: Input/output error,  0, true",
         "Corruption block checksum mismatch, 7, false",
     })
     void damageThatIsNoLongerReported(String damage, long verifiedIndex, boolean stays) {

@@ -27,6 +27,10 @@ public final class Upload extends OutputStream {
     /** Cloudflare R2 requires parts of one size. Scaleway allows 1,000 parts, which hold 15.6 GiB. */
     private static final String PART_MIB = "16";
 
+    /** A stream of unknown length gets larger parts from here on, so that {@link #PARTS_MAX} parts hold 437 GiB. */
+    private static final int PARTS_OF_ONE_SIZE = 4_000;
+
+    private static final int LATE_PART_BYTES = 64 << 20;
     private static final String PART_VARIABLE = "ASHLAR_S3_PART_MIB";
     private static final int PART_MIB_MIN = 5;
     private static final int PART_MIB_MAX = 1_024;
@@ -50,7 +54,7 @@ public final class Upload extends OutputStream {
     private final List<CompletedPart> parts = new ArrayList<>();
     private final Thread atExit = new Thread(this::abortAtExit, "abort-upload");
     private final String marker = UUID.randomUUID().toString();
-    private final byte[] part;
+    private byte[] part;
     private int filled;
     private volatile boolean ended;
 
@@ -148,6 +152,9 @@ public final class Upload extends OutputStream {
                     failed);
         }
         filled = 0;
+        if (number == PARTS_OF_ONE_SIZE && part.length < LATE_PART_BYTES) {
+            part = new byte[LATE_PART_BYTES];
+        }
     }
 
     @Override
