@@ -33,8 +33,9 @@ final class Integrity {
     private static final int INDEXES_KEPT = 8;
 
     /** RocksDB's texts for a wrong checksum and an unreadable sector, which stores of all releases quote. */
-    private static final Predicate<String> CORRUPTION =
-            Pattern.compile("Corruption|pread.*Input/output error").asPredicate();
+    private static final Predicate<String> CORRUPTION = Pattern.compile(
+                    "Corruption|(pread|[Ww]hile reading).*Input/output error")
+            .asPredicate();
 
     private final SortedMap<Long, Map<Long, String>> byIndex = new TreeMap<>();
     private final Map<Long, String> damaged = new HashMap<>();

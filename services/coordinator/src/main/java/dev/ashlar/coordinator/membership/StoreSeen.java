@@ -131,12 +131,16 @@ public record StoreSeen(
         if (!hasDiskSpaceAt(nowMs)) {
             return "a full disk";
         }
-        if (!isPast(Alarms.LINK_SLOW, Timing.LINK_STEADY_MS, nowMs)) {
-            return "a slow link";
+        if (!hasHealthyDiskAt(nowMs)) {
+            return "a slow disk";
         }
-        boolean fast = isPast(Alarms.DISK_SLOW, Timing.DISK_STEADY_MS, nowMs)
+        return isPast(Alarms.LINK_SLOW, Timing.LINK_STEADY_MS, nowMs) ? "" : "a slow link";
+    }
+
+    public boolean hasHealthyDiskAt(long nowMs) {
+        return hasDiskSpaceAt(nowMs)
+                && isPast(Alarms.DISK_SLOW, Timing.DISK_STEADY_MS, nowMs)
                 && isPast(Alarms.DISK_DEGRADED, Timing.DISK_STEADY_MS, nowMs);
-        return fast ? "" : "a slow disk";
     }
 
     /** Whether the disk and the link can take the writes of a leader. */

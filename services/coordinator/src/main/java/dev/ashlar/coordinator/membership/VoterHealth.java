@@ -100,7 +100,7 @@ public record VoterHealth(Grade grade, Cause cause, String reason) {
             return new VoterHealth(Grade.STALLED, Cause.DISK, "lacks the disk space for a snapshot");
         }
         if (alarms.contains(Alarms.DISK_SLOW)) {
-            return new VoterHealth(isAtLeast(Grade.SLOW) ? Grade.SLOW : Grade.STALLED, Cause.DISK, "has a slow disk");
+            return new VoterHealth(isAtLeast(Grade.SLOW) ? Grade.SLOW : grade, Cause.DISK, "has a slow disk");
         }
         return this;
     }

@@ -19,13 +19,13 @@ final class DiskSpace {
         long withDiskSpace = shard.replicas().stream()
                 .filter(DiskSpace::votes)
                 .filter(replica -> observed.store(replica.store())
-                        .filter(seen -> seen.steadyAt(nowMs) && seen.takesWritesAt(nowMs))
+                        .filter(seen -> seen.steadyAt(nowMs) && seen.hasHealthyDiskAt(nowMs))
                         .isPresent())
                 .count();
         return withDiskSpace > voters / 2;
     }
 
-    /** Whether the leadership of the shard should move away from a store because of its disk. */
+    /** Whether the leadership of the shard should move away from a store because of its disk or link. */
     static boolean shouldMoveLeadership(ShardRecord shard, StoreId store, Observed observed, long nowMs) {
         return observed.store(store).filter(seen -> !seen.takesWritesAt(nowMs)).isPresent()
                 && hasMajority(shard, observed, nowMs);

@@ -134,7 +134,7 @@ public record Health(String word, List<String> problems) {
         Pattern expected = Pattern.compile(String.join(
                 "|",
                 COLLECTING,
-                name + " (is (down|stopping|starting|catching up)|waits to stop|\\(coordinator\\) ).*",
+                name + " (is (down|stopping|starting|catching up)|waits to stop|\\(coordinator\\) (?!takes more)).*",
                 "shard \\d+: the replica on " + name + " (does not run|is \\d+ entries behind)"));
         return problems.stream().allMatch(expected.asMatchPredicate());
     }

@@ -37,7 +37,6 @@ final class AppendFlow {
 
     private static final long SLOW_NANOS = 250_000_000;
     private static final long SLOW_NANOS_PER_BYTE = 250;
-    private static final long CONGESTED_AFTER_NANOS = 5_000_000_000L;
 
     private final Timing timing;
     /** MicroRaft has a new key for each member and term. */
@@ -63,7 +62,7 @@ final class AppendFlow {
                 boolean slow = !awaitsDisk && took >= Math.max(SLOW_NANOS, sentBytes * SLOW_NANOS_PER_BYTE);
                 long before = sentNanos - slowUntilNanos <= SLOW_NANOS ? slowNanos : 0;
                 // One pause of a process must not count as congestion.
-                slowNanos = slow ? before + Math.min(took, CONGESTED_AFTER_NANOS / 4) : 0;
+                slowNanos = slow ? before + Math.min(took, 5 * SLOW_NANOS) : 0;
                 slowUntilNanos = nowNanos;
             }
         }
@@ -127,11 +126,11 @@ final class AppendFlow {
         return lost;
     }
 
-    /** Whether large requests have kept the link to a follower busy for seconds, at a low rate. */
-    boolean isCongested(FollowerState follower, long nowNanos) {
+    /** For how long large requests have kept the link to a follower busy at a low rate; 0 if they no longer do. */
+    long congestedNanos(FollowerState follower, long nowNanos) {
         Window window = windows.get(follower);
-        return window != null
-                && window.slowNanos >= CONGESTED_AFTER_NANOS
-                && nowNanos - window.slowUntilNanos < timing.electionTimeoutNanos();
+        return window != null && nowNanos - window.slowUntilNanos < 2 * timing.electionTimeoutNanos()
+                ? window.slowNanos
+                : 0;
     }
 }

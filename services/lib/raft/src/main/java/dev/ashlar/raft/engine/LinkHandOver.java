@@ -13,7 +13,7 @@ import dev.ashlar.raft.Member;
 import dev.ashlar.raft.wire.Endpoint;
 
 /**
- * Transfers the leadership away from a leader whose links to all other voters are {@linkplain AppendFlow#isCongested
+ * Transfers the leadership away from a leader whose links to all other voters are {@linkplain AppendFlow#congestedNanos
  * congested}, since its own link is then the likely cause. If all links are slow, the next leader is no better, so a
  * replica hands over at most once in {@link #COOLDOWN_NANOS}.
  *
@@ -21,6 +21,7 @@ import dev.ashlar.raft.wire.Endpoint;
  */
 final class LinkHandOver {
     private static final Logger LOG = LoggerFactory.getLogger(LinkHandOver.class);
+    private static final long AFTER_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long COOLDOWN_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -28,6 +29,7 @@ final class LinkHandOver {
     private final RaftReplica group;
     private final AppendFlow flow;
     private long nextNanos = Long.MIN_VALUE;
+    private boolean congested;
 
     LinkHandOver(Engine engine, RaftReplica group, AppendFlow flow) {
         this.engine = engine;
@@ -35,13 +37,32 @@ final class LinkHandOver {
         this.flow = flow;
     }
 
+    /** Heartbeats queue behind entries, so congestion can cause an election. The alarm keeps the leadership away. */
+    void leadershipLost() {
+        if (congested) {
+            engine.raiseLinkAlarm();
+        }
+        congested = false;
+    }
+
+    /** A transfer is no sign of a slow link. */
+    void transferEnded() {
+        congested = false;
+    }
+
     /** Called with each heartbeat of a leader whose disk is healthy. */
     void check() {
         RaftState raft = group.node().state();
         long now = engine.now();
-        if (raft.remoteVotingMembers().size() < raft.leaderElectionQuorumSize()
-                || !raft.remoteVotingMembers().stream()
-                        .allMatch(voter -> flow.isCongested(raft.leaderState().getFollowerState(voter), now))) {
+        long congestedNanos = raft.remoteVotingMembers().size() < raft.leaderElectionQuorumSize()
+                ? 0
+                : raft.remoteVotingMembers().stream()
+                        .mapToLong(
+                                voter -> flow.congestedNanos(raft.leaderState().getFollowerState(voter), now))
+                        .min()
+                        .orElseThrow();
+        congested = congestedNanos > 0;
+        if (congestedNanos < AFTER_NANOS) {
             return;
         }
         engine.raiseLinkAlarm();

@@ -363,6 +363,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     }
 
     private void transferEnded() {
+        linkHandOver.transferEnded();
         engine.touch(this);
         engine.proposeLater(this);
         // After a failed transfer the lease stays suspended until the target has a newer entry. Clients may be idle, so
@@ -376,6 +377,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     }
 
     private void leadershipLost() {
+        linkHandOver.leadershipLost();
         progress.leadershipLost();
         leadership.endLease();
         barriers.failConfirmed();

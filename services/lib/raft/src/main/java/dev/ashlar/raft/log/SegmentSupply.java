@@ -15,10 +15,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the next segment before it is needed, recycles old segments, and monitors the free disk space. Its thread
- * waits without a timeout, except while the disk is full: then it checks the space every second.
+ * checks the space periodically too, since others can fill the disk of an idle process.
  */
 final class SegmentSupply implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long FULL_POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
@@ -205,17 +206,13 @@ final class SegmentSupply implements AutoCloseable {
     private boolean awaitWork() {
         lock.lock();
         try {
-            long left = FULL_POLL_NANOS;
+            long left = full ? FULL_POLL_NANOS : POLL_NANOS;
             while (!closed && returned.isEmpty() && !checkDue && (next != null || full) && left > 0) {
-                if (full) {
-                    try {
-                        left = changed.awaitNanos(left);
-                    } catch (InterruptedException ignored) {
-                        // Nobody has a reason to interrupt this thread; check the disk now.
-                        left = 0;
-                    }
-                } else {
-                    changed.awaitUninterruptibly();
+                try {
+                    left = changed.awaitNanos(left);
+                } catch (InterruptedException ignored) {
+                    // Nobody has a reason to interrupt this thread; check the disk now.
+                    left = 0;
                 }
             }
             checkDue = false;

@@ -28,6 +28,19 @@ class LinkHandOverTest extends SimScenarioTest {
     }
 
     @Test
+    void aLeaderThatCongestionDeposesRaisesTheAlarm() {
+        slowDown(a);
+        writeFor(1);
+
+        cluster.submit(0, 1_000_000);
+        cluster.world.runFor(4 * SECOND);
+
+        assertThat(cluster.leader(0).orElseThrow()).isNotSameAs(a);
+        assertThat(a.pulse().linkSlow()).isTrue();
+        assertThat(b.pulse().linkSlow()).isFalse();
+    }
+
+    @Test
     void aFollowerBehindASlowLinkMovesNoLeadership() {
         slowDown(b);
 

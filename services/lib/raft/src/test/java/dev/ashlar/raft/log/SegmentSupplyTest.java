@@ -7,6 +7,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 import org.awaitility.Awaitility;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /** Whatever delays the next segment, a writer of the log never waits for ever. */
 @Timeout(60)
@@ -53,6 +55,20 @@ class SegmentSupplyTest {
     @AfterEach
     void close() throws IOException {
         log.close();
+    }
+
+    @Test
+    void anIdleLogNoticesThatItsDiskHasFilledUp() throws IOException {
+        AtomicLong usableBytes = new AtomicLong(15_000_000);
+        try (SharedLog idle = LogCrash.openWithoutSync(
+                dir.resolve("idle"), new LogOptions(8 << 10, 64 << 10, 10_000_000), usableBytes::get)) {
+            await().until(idle::crowded);
+            assertThat(idle.full()).isFalse();
+
+            usableBytes.set(0);
+
+            await().forever().until(idle::full);
+        }
     }
 
     @Test

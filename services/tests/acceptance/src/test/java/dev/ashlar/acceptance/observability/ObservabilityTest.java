@@ -207,8 +207,10 @@ class ObservabilityTest {
         assertThat(page)
                 .as("run this test with -Dashlar.metrics.write=true, and commit")
                 .isEqualTo(refreshed);
-        Set<String> inCode =
-                names("\"(ashlar_[a-z_]+)\"", "services/store/src/main/java", "services/coordinator/src/main/java");
+        Set<String> inCode = names(
+                "\"(ashlar_[a-z_]+?)(?:_bucket)?\"",
+                "services/store/src/main/java",
+                "services/coordinator/src/main/java");
         assertThat(inCode).hasSizeGreaterThan(40).allMatch(name -> refreshed.contains("* `" + name));
         assertThat(names("\\b(ashlar_[a-z_]+?)(?:_bucket)?\\b", "gitops/components/monitoring"))
                 .as("metrics in alerts and panels")

@@ -29,7 +29,7 @@ enum Fault {
     DESCRIPTORS,
     DAMAGED_BLOCK;
 
-    private static final int VALUE_BYTES = 100_000;
+    private static final int VALUE_BYTES = 500_000;
 
     /** Time that the slow link needs for the burst of writes, in seconds. */
     private static final int BACKLOG_S = 10;
@@ -78,7 +78,7 @@ enum Fault {
 
     /** Keeps a leader's link busy until the leader has handed over. */
     private static void congest(FaultyCluster cluster, ServerProcess leader) {
-        String value = "v".repeat(5 * VALUE_BYTES);
+        String value = "v".repeat(VALUE_BYTES);
         Probe writer = new Probe("large puts", Duration.ZERO, () -> FaultyCluster.api(leader)
                 .send("PUT", FaultyCluster.KEYSPACE + "/kv/bulk", value));
         try {
@@ -120,7 +120,7 @@ enum Fault {
     /** Damages a table file, and makes the process read it: a store in a compaction, a coordinator at its start. */
     private static void damage(ServerProcess victim) throws IOException {
         if (victim.isStore()) {
-            write(victim, "/v1", 5 * VALUE_BYTES);
+            write(victim, "/v1", VALUE_BYTES);
             FaultyCluster.etcd(victim).post("/maintenance/defragment", "{}");
             TableFiles.flipByte(victim.dataDir());
             write(victim, "/v1", VALUE_BYTES);
