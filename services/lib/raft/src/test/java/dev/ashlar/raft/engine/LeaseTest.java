@@ -122,6 +122,7 @@ class LeaseTest extends SimScenarioTest {
         cluster.world.isolate(a.id, Set.of(c.id));
         cluster.world.runFor(3 * SECOND);
         cluster.world.isolate(a.id, cluster.others(a));
+        cluster.world.runFor(SECOND / 100);
 
         // MicroRaft does this when the committed members, as B knows them, lack the leader.
         b.group(0).node().leader(null);
