@@ -3,6 +3,8 @@ package dev.ashlar.raft.engine;
 import java.util.List;
 import java.util.Set;
 
+import io.microraft.MembershipChangeMode;
+import io.microraft.impl.RaftNodeImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,6 +86,24 @@ class ElectionsTest extends SimScenarioTest {
         cluster.world.runFor(20 * SECOND);
 
         assertThat(term(b)).isEqualTo(term + 1);
+    }
+
+    @Test
+    void aReplicaThatIsNoVoterDoesNotCountItsOwnVote() {
+        start(3);
+        c.kill();
+        cluster.world.isolate(a.id, cluster.others(a));
+        RaftNodeImpl raft = a.group(0).node();
+        // The engine itself refuses to remove a leader.
+        var unused = raft.changeMembership(raft.getLocalEndpoint(), MembershipChangeMode.REMOVE_MEMBER, 0);
+        cluster.world.runFor(5 * SECOND);
+        assertThat(a.group(0).status().voters()).as("setup").hasSize(2);
+        int term = term(a);
+
+        cluster.world.heal();
+        cluster.world.runFor(10 * SECOND);
+
+        assertThat(term(a)).isEqualTo(term);
     }
 
     @Test

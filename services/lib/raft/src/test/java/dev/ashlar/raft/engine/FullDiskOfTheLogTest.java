@@ -105,6 +105,22 @@ class FullDiskOfTheLogTest extends SimClusterTest {
     }
 
     /** Writes nothing until the log has noticed the full disk, so that the node misses no entry. */
+    @Test
+    void anEntryThatDoesNotFitFailsWithoutEndingTheReplica() {
+        cluster = new SimCluster(7, 3, 1, 1_000, directory);
+        cluster.startAll();
+        cluster.world.runFor(4 * SECOND);
+        cluster.nodes().forEach(FullDiskOfTheLogTest::restartWithAFullDisk);
+        cluster.world.runFor(5 * SECOND);
+        SimNode leader = cluster.leader(0).orElseThrow();
+
+        var change = leader.remove(0, cluster.member(cluster.follower(0).id));
+        cluster.world.runFor(SECOND);
+
+        assertThat(change).isCompletedExceptionally();
+        assertThat(cluster.leader(0)).contains(leader);
+    }
+
     private static void restartWithAFullDisk(SimNode node) {
         node.kill();
         node.usableBytes = -1;
