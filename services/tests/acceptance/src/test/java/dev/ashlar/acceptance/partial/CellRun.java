@@ -88,8 +88,10 @@ final class CellRun {
 
     private void suffer(Roles roles) throws IOException, InterruptedException {
         shownNanos.clear();
-        long beganNanos = System.nanoTime();
+        long startedNanos = System.nanoTime();
         try (Closeable _ = cell.fault().inject(cluster, roles)) {
+            // A disk has no fault while it is being filled.
+            long beganNanos = cell.fault() == Fault.FULL_DISK ? System.nanoTime() : startedNanos;
             if (cell.victimExits()) {
                 cluster.local()
                         .await("the victim to exit", () -> !roles.victim().isAlive());

@@ -29,7 +29,7 @@ final class FaultyCluster implements AutoCloseable {
     /** Path of a keyspace beside the key table. */
     static final String KEYSPACE = "/v1/keyspaces/other";
 
-    private static final int DISK_MIB = 384;
+    private static final int DISK_MIB = 128;
 
     private final Path controls;
     private final Network network = new Network();
