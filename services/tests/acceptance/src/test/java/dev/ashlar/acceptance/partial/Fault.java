@@ -78,13 +78,18 @@ enum Fault {
 
     /** Keeps a leader's link busy until the leader has handed over. */
     private static void congest(FaultyCluster cluster, ServerProcess leader) {
-        String value = "v".repeat(VALUE_BYTES);
-        Probe writer = new Probe("large puts", Duration.ZERO, () -> FaultyCluster.api(leader)
-                .send("PUT", FaultyCluster.KEYSPACE + "/kv/bulk", value));
+        String value = "v".repeat(150_000);
+        Http api = FaultyCluster.api(leader);
+        // A single writer would leave the link idle between its puts.
+        List<Probe> writers = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            String path = FaultyCluster.KEYSPACE + "/kv/bulk-" + i;
+            writers.add(new Probe("large puts", Duration.ZERO, () -> api.send("PUT", path, value)));
+        }
         try {
             cluster.local().await("a new leader", () -> cluster.local().leaderOf("any") != leader);
         } finally {
-            writer.stop();
+            writers.forEach(Probe::stop);
         }
     }
 
