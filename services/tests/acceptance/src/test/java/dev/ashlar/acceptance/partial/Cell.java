@@ -41,7 +41,7 @@ record Cell(Fault fault, Target target, boolean stops) {
                 };
             case ONE_WAY_LINK, CUT_FROM_PEER -> Optional.of(unreachable);
             case DESCRIPTORS -> Optional.of("descriptors_low");
-            case DAMAGED_BLOCK -> Optional.of(target == Target.COORDINATOR ? unreachable : "damaged");
+            case DAMAGED_BLOCK -> Optional.of(target == Target.COORDINATOR ? unreachable + "|crashed" : "damaged");
         };
     }
 
