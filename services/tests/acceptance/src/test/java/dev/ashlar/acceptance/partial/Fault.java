@@ -125,7 +125,8 @@ enum Fault {
     /** Damages a table file, and makes the process read it: a store in a compaction, a coordinator at its start. */
     private static void damage(ServerProcess victim) throws IOException {
         if (victim.isStore()) {
-            write(victim, "/v1", VALUE_BYTES);
+            // With several values, the damaged byte is in a block that the clients have not brought into the cache.
+            write(victim, "/v1", 5 * VALUE_BYTES);
             FaultyCluster.etcd(victim).post("/maintenance/defragment", "{}");
             TableFiles.flipByte(victim.dataDir());
             write(victim, "/v1", VALUE_BYTES);
