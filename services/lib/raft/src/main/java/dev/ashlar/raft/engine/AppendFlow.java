@@ -51,18 +51,22 @@ final class AppendFlow {
         private long sentBytes;
         private long sentNanos;
         private boolean awaitsDisk;
-        /** Time spent on slow requests that followed each other without a pause, and the end of the last one. */
+        /** Time spent on slow requests, less half the time between them, and the end of the last one. */
         private long slowNanos;
 
         private long slowUntilNanos;
 
         private void acknowledged(long nowNanos) {
-            if (sentBytes >= LARGE_BYTES) {
-                long took = nowNanos - sentNanos;
-                boolean slow = !awaitsDisk && took >= Math.max(SLOW_NANOS, sentBytes * SLOW_NANOS_PER_BYTE);
-                long before = sentNanos - slowUntilNanos <= SLOW_NANOS ? slowNanos : 0;
+            if (sentBytes < LARGE_BYTES) {
+                return;
+            }
+            long took = nowNanos - sentNanos;
+            if (awaitsDisk || took < sentBytes * SLOW_NANOS_PER_BYTE) {
+                slowNanos = 0;
+            } else if (took >= SLOW_NANOS) {
+                long before = slowNanos == 0 ? 0 : Math.max(0, slowNanos - (sentNanos - slowUntilNanos) / 2);
                 // One pause of a process must not count as congestion.
-                slowNanos = slow ? before + Math.min(took, 5 * SLOW_NANOS) : 0;
+                slowNanos = before + Math.min(took, 5 * SLOW_NANOS);
                 slowUntilNanos = nowNanos;
             }
         }

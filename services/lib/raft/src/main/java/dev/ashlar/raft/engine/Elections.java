@@ -126,24 +126,4 @@ final class Elections {
             node.runPreVote();
         }
     }
-
-    /**
-     * Workaround for a bug in MicroRaft that leaves a group without a leader although a majority is up.
-     *
-     * <p>The bug: a follower that is asking for pre-votes (every voter does so when it starts) and hears from a leader
-     * of its own term keeps its pre-candidate state, while the task that would ask again ends. From then on
-     * {@code HeartbeatTask} takes the follower for a pre-candidate and never starts an election when that leader fails.
-     * A message of a higher term clears the state, so the bug only shows when the other voters cannot win or are stuck
-     * in the same way: after earlier restarts of the survivors.
-     */
-    void freeStuckPreVote() {
-        RaftState raft = node.state();
-        if (raft.role() == RaftRole.FOLLOWER
-                && raft.leader() != null
-                && raft.preCandidateState() != null
-                && node.isLeaderHeartbeatTimeoutElapsed()) {
-            node.leader(null);
-            node.runPreVote();
-        }
-    }
 }

@@ -220,7 +220,6 @@ final class GroupPort implements RaftNodeExecutor, Transport {
             scheduleHeartbeat();
         } else {
             if (!owner.isStopped()) {
-                owner.elections().freeStuckPreVote();
                 owner.checkLeadership();
             }
             if (owner.leads()) {

@@ -28,6 +28,32 @@ class LinkHandOverTest extends SimScenarioTest {
     }
 
     @Test
+    void shorterRequestsBetweenTheSlowOnesDoNotRestartTheDetection() {
+        slowDown(a, 1_000_000);
+
+        for (int i = 0; i < 14; i++) {
+            cluster.submit(0, 150_000);
+            cluster.world.runFor(SECOND / 4);
+            cluster.submit(0, 600_000);
+            cluster.world.runFor(3 * SECOND / 4);
+        }
+
+        assertThat(cluster.leader(0).orElseThrow()).isNotSameAs(a);
+    }
+
+    @Test
+    void occasionalSlowRequestsDoNotAddUp() {
+        slowDown(a);
+
+        for (int i = 0; i < 20; i++) {
+            cluster.submit(0, 170_000);
+            cluster.world.runFor(2 * SECOND);
+        }
+
+        assertThat(term(a)).isEqualTo(firstTerm);
+    }
+
+    @Test
     void aLeaderThatCongestionDeposesRaisesTheAlarm() {
         slowDown(a);
         writeFor(1);
@@ -59,9 +85,13 @@ class LinkHandOverTest extends SimScenarioTest {
     }
 
     private void slowDown(SimNode node) {
+        slowDown(node, 400_000);
+    }
+
+    private void slowDown(SimNode node, int bytesPerSecond) {
         for (String other : cluster.others(node)) {
-            cluster.world.rule(node.id, other, SimWorld.Rule.slow(400_000, SECOND / 50));
-            cluster.world.rule(other, node.id, SimWorld.Rule.slow(400_000, SECOND / 50));
+            cluster.world.rule(node.id, other, SimWorld.Rule.slow(bytesPerSecond, SECOND / 50));
+            cluster.world.rule(other, node.id, SimWorld.Rule.slow(bytesPerSecond, SECOND / 50));
         }
     }
 
