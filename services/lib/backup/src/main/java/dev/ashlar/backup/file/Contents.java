@@ -29,7 +29,8 @@ public final class Contents {
 
     public static final String DEFAULT = "default";
 
-    private static final int BUFFER_BYTES = 1 << 20;
+    /** Small, so that the payload of a frame bypasses the buffer. */
+    private static final int BUFFER_BYTES = 8 << 10;
 
     /** A keyspace of etcd's API. */
     public static final class Keyspace {
@@ -79,7 +80,8 @@ public final class Contents {
     private long keysWithoutTtl;
 
     private Contents(InputStream in, Progress progress) throws IOException {
-        reader = read(progress.counting(in), (item, keyspace) -> {
+        reader = new BackupReader(new BufferedInputStream(progress.counting(in), BUFFER_BYTES));
+        read(reader, (item, keyspace) -> {
             progress.add(item.isOfKeyspace() ? 0 : 1, 0);
             count(item, keyspace);
         });
@@ -98,15 +100,14 @@ public final class Contents {
         }
     }
 
-    /** Reads a backup again, item by item. */
+    /** Reads a backup again that has passed {@link #verify}, item by item. Checks CRCs, but computes no SHA-256. */
     public static <E extends Exception> void read(Path file, Visitor<E> visitor) throws IOException, E {
         try (InputStream in = Files.newInputStream(file)) {
-            read(in, visitor);
+            read(BackupReader.ofVerified(new BufferedInputStream(in, BUFFER_BYTES)), visitor);
         }
     }
 
-    private static <E extends Exception> BackupReader read(InputStream in, Visitor<E> visitor) throws IOException, E {
-        BackupReader reader = new BackupReader(new BufferedInputStream(in, BUFFER_BYTES));
+    private static <E extends Exception> void read(BackupReader reader, Visitor<E> visitor) throws IOException, E {
         String keyspace = DEFAULT;
         for (List<BackupItem> items = reader.next(); !items.isEmpty(); items = reader.next()) {
             for (BackupItem item : items) {
@@ -114,7 +115,6 @@ public final class Contents {
                 visitor.visit(item, keyspace);
             }
         }
-        return reader;
     }
 
     private void count(BackupItem item, String keyspace) throws IOException {

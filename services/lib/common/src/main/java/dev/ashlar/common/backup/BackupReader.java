@@ -1,6 +1,5 @@
 package dev.ashlar.common.backup;
 
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.DigestInputStream;
@@ -35,15 +34,33 @@ public final class BackupReader {
     private static final long CLOCK_MAX = 90_000_000_000_000L;
 
     private final DigestInputStream in;
+    private final Frame.Reader frames;
+    private final SectionCheck.Depth depth;
     private final BackupHeader header;
     private final List<ShardSummary> shards = new ArrayList<>();
-    private SectionCheck section = new SectionCheck(0);
+    private SectionCheck section;
     private boolean whole;
     private boolean isSnapshot;
 
     /** Reads the header. {@code in} should be buffered. */
     public BackupReader(InputStream in) throws IOException {
+        this(in, SectionCheck.Depth.HASH);
+    }
+
+    /**
+     * Reads a backup again that this process has verified. Checks the CRC of each frame and the structure, but computes
+     * no SHA-256.
+     */
+    public static BackupReader ofVerified(InputStream in) throws IOException {
+        return new BackupReader(in, SectionCheck.Depth.ITEMS);
+    }
+
+    private BackupReader(InputStream in, SectionCheck.Depth depth) throws IOException {
+        this.depth = depth;
+        this.section = new SectionCheck(0, depth);
         this.in = new DigestInputStream(in, Sha256.digest());
+        this.in.on(depth == SectionCheck.Depth.HASH);
+        this.frames = new Frame.Reader(this.in);
         byte[] magic = this.in.readNBytes(BackupWriter.MAGIC.length);
         if (!Arrays.equals(magic, BackupWriter.MAGIC)) {
             byte[] start = Arrays.copyOf(magic, EtcdSnapshot.START_BYTES);
@@ -59,7 +76,7 @@ public final class BackupReader {
             throw new BackupException("the backup has format " + version + ", but this version supports formats up to "
                     + BackupWriter.FORMAT_VERSION + ": restore it with a newer version");
         }
-        header = header(Frame.read(this.in));
+        header = header(frames.next());
     }
 
     public BackupHeader header() {
@@ -112,10 +129,10 @@ public final class BackupReader {
                 end();
                 break;
             }
-            List<BackupItem> items = section.take(Frame.read(in));
+            List<BackupItem> items = section.take(frames.next());
             if (section.finished()) {
                 shards.add(section.summary());
-                section = new SectionCheck(shards.size());
+                section = new SectionCheck(shards.size(), depth);
             }
             if (!items.isEmpty()) {
                 return items;
@@ -128,47 +145,33 @@ public final class BackupReader {
         if (frame.type() != Frame.HEADER) {
             throw frame.malformed();
         }
-        try (DataInputStream fields = frame.fields()) {
-            BackupHeader read = new BackupHeader(
-                    ItemCodec.text(fields), fields.readLong(), ItemCodec.text(fields), fields.readInt());
-            if (read.shards() < 1 || read.shards() > Limits.SHARDS_MAX || fields.available() > 0) {
-                throw frame.malformed();
-            }
-            return read;
-        } catch (BackupException known) {
-            throw known;
-        } catch (IOException cut) {
+        BackupHeader read = frame.parse(fields ->
+                new BackupHeader(ItemCodec.text(fields), fields.getLong(), ItemCodec.text(fields), fields.getInt()));
+        if (read.shards() < 1 || read.shards() > Limits.SHARDS_MAX) {
             throw frame.malformed();
         }
+        return read;
     }
 
     private void end() throws IOException {
-        Frame manifest = Frame.read(in);
+        Frame manifest = frames.next();
         if (manifest.type() != Frame.MANIFEST) {
             throw manifest.malformed();
         }
-        try (DataInputStream fields = manifest.fields()) {
-            boolean same = ItemCodec.text(fields).equals(header.clusterId()) && fields.readInt() == shards.size();
-            for (ShardSummary shard : shards) {
-                same = same && SectionCheck.readSummary(fields).equals(shard);
-            }
-            if (!same || fields.available() > 0) {
-                throw new BackupException("the manifest does not match the sections: the backup is damaged");
-            }
-        } catch (BackupException known) {
-            throw known;
-        } catch (IOException cut) {
-            throw manifest.malformed();
+        Frame expected = BackupWriter.manifest(header, shards);
+        if (!manifest.hasPayload(expected.bytes())) {
+            throw new BackupException("the manifest does not match the sections: the backup is damaged");
         }
+        boolean isHashed = depth == SectionCheck.Depth.HASH;
         byte[] hash = Sha256.soFar(in.getMessageDigest());
-        Frame end = Frame.read(in);
-        if (end.type() != Frame.END || !Arrays.equals(end.payload(), hash)) {
+        Frame end = frames.next();
+        if (end.type() != Frame.END || (isHashed && !end.hasPayload(hash))) {
             throw new BackupException("the hash of the file does not match: the backup is damaged");
         }
         in.on(false);
         byte[] rest = in.readNBytes(SnapshotEnd.BYTES_MAX + 1);
         isSnapshot = rest.length > 0;
-        if (isSnapshot && !SnapshotEnd.matches(rest, in.getMessageDigest())) {
+        if (isSnapshot && isHashed && !SnapshotEnd.matches(rest, in.getMessageDigest())) {
             throw new BackupException("there is data after the end of the backup: the backup is damaged");
         }
         whole = true;

@@ -55,15 +55,14 @@ public final class BackupWriter {
     }
 
     /**
-     * Adds the next shard, with a section that another process wrote with {@link ShardSection}. Verifies the section
-     * while copying it.
+     * Adds the next shard, with a section that another process wrote with {@link ShardSection}. Verifies only the frames:
+     * the hash of the section protects its items all the way to the reader of the backup.
      */
     public ShardSummary shard(int shard, InputStream from) throws IOException {
-        SectionCheck check = new SectionCheck(shard);
+        SectionCheck check = new SectionCheck(shard, SectionCheck.Depth.FRAMES);
+        Frame.Reader frames = new Frame.Reader(from);
         while (!check.finished()) {
-            Frame frame = Frame.read(from);
-            check.take(frame);
-            frame.writeTo(out);
+            check.take(frames.copyNext(out));
         }
         shards.add(check.summary());
         return check.summary();
@@ -74,17 +73,21 @@ public final class BackupWriter {
         if (shards.size() != header.shards()) {
             throw new IllegalStateException(shards.size() + " of " + header.shards() + " shards were written");
         }
-        Frame.of(Frame.MANIFEST, fields -> {
-                    ItemCodec.text(fields, header.clusterId());
-                    fields.writeInt(shards.size());
-                    for (ShardSummary shard : shards) {
-                        ShardSection.writeSummary(fields, shard);
-                    }
-                })
+        manifest(header, shards).writeTo(out);
+        Frame.of(Frame.END, fields -> fields.write(Sha256.soFar(out.getMessageDigest())))
                 .writeTo(out);
-        new Frame(Frame.END, Sha256.soFar(out.getMessageDigest())).writeTo(out);
         out.flush();
         return List.copyOf(shards);
+    }
+
+    static Frame manifest(BackupHeader header, List<ShardSummary> shards) {
+        return Frame.of(Frame.MANIFEST, fields -> {
+            ItemCodec.text(fields, header.clusterId());
+            fields.writeInt(shards.size());
+            for (ShardSummary shard : shards) {
+                ShardSection.writeSummary(fields, shard);
+            }
+        });
     }
 
     /** Ends the file as clients of etcd expect it of a snapshot. */

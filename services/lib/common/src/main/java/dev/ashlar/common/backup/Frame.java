@@ -1,5 +1,7 @@
 package dev.ashlar.common.backup;
 
+import java.util.Arrays;
+import java.nio.BufferUnderflowException;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -17,9 +19,12 @@ import dev.ashlar.common.Limits;
  * Frame of a backup: a type, a payload, and a CRC-32C over type, length and payload.
  *
  * @param type one of the constants
+ * @param bytes begins with the payload. Readers and writers reuse this array for the next frame, since a native image
+ *     takes each large array from the operating system
+ * @param length of the payload
  */
 @SuppressWarnings("ArrayRecordComponent") // Frames are never compared.
-record Frame(byte type, byte[] payload) {
+record Frame(byte type, byte[] bytes, int length) {
     static final byte HEADER = 'C';
     static final byte SHARD = 'S';
     static final byte ITEMS = 'I';
@@ -40,53 +45,93 @@ record Frame(byte type, byte[] payload) {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
-        return new Frame(type, bytes.toByteArray());
+        return new Frame(type, bytes.toByteArray(), bytes.size());
     }
 
     void writeTo(OutputStream out) throws IOException {
-        ByteBuffer head = ByteBuffer.allocate(1 + Integer.BYTES).put(type).putInt(payload.length);
-        out.write(head.array());
-        out.write(payload);
-        out.write(ByteBuffer.allocate(Integer.BYTES).putInt(crc()).array());
+        writeTo(out, crc());
     }
 
-    /**
-     * Reads the next frame. Throws a {@link BackupException} when the input ends within it, or its checksum is wrong.
-     */
-    static Frame read(InputStream in) throws IOException {
-        DataInputStream data = new DataInputStream(in);
-        try {
-            byte type = data.readByte();
-            int length = data.readInt();
-            if (length < 0 || length > Limits.BACKUP_FRAME_BYTES_MAX) {
-                throw new BackupException("a frame cannot have " + length + " bytes: the backup is damaged");
-            }
-            byte[] payload = data.readNBytes(length);
-            if (payload.length < length) {
-                throw new EOFException();
-            }
-            Frame frame = new Frame(type, payload);
-            if (data.readInt() != frame.crc()) {
-                throw new BackupException("a frame's checksum does not match: the backup is damaged");
-            }
-            return frame;
-        } catch (EOFException cut) {
-            throw new BackupException("the backup ends too early: it was interrupted");
+    private void writeTo(OutputStream out, int crc) throws IOException {
+        out.write(head());
+        out.write(bytes, 0, length);
+        out.write(ByteBuffer.allocate(Integer.BYTES).putInt(crc).array());
+    }
+
+    /** Reader of consecutive frames. A frame is valid until the next one is read. */
+    static final class Reader {
+        private final DataInputStream in;
+        private byte[] buffer = new byte[0];
+        private int crc;
+
+        Reader(InputStream in) {
+            this.in = new DataInputStream(in);
         }
+
+        /** Throws a {@link BackupException} when the input ends within the frame, or its checksum is wrong. */
+        Frame next() throws IOException {
+            try {
+                byte type = in.readByte();
+                int length = in.readInt();
+                if (length < 0 || length > Limits.BACKUP_FRAME_BYTES_MAX) {
+                    throw new BackupException("a frame cannot have " + length + " bytes: the backup is damaged");
+                }
+                if (length > buffer.length) {
+                    buffer = new byte[length];
+                }
+                in.readFully(buffer, 0, length);
+                Frame frame = new Frame(type, buffer, length);
+                crc = in.readInt();
+                if (crc != frame.crc()) {
+                    throw new BackupException("a frame's checksum does not match: the backup is damaged");
+                }
+                return frame;
+            } catch (EOFException cut) {
+                throw new BackupException("the backup ends too early: it was interrupted");
+            }
+        }
+
+        /** As {@link #next}, and writes the frame with the checksum that it came with. */
+        Frame copyNext(OutputStream out) throws IOException {
+            Frame frame = next();
+            frame.writeTo(out, crc);
+            return frame;
+        }
+    }
+
+    boolean hasPayload(byte[] payload) {
+        return Arrays.equals(bytes, 0, length, payload, 0, payload.length);
+    }
+
+    private byte[] head() {
+        return ByteBuffer.allocate(1 + Integer.BYTES).put(type).putInt(length).array();
     }
 
     private int crc() {
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(1 + Integer.BYTES)
-                .put(type)
-                .putInt(payload.length)
-                .flip());
-        crc.update(payload);
+        crc.update(head());
+        crc.update(bytes, 0, length);
         return (int) crc.getValue();
     }
 
-    DataInputStream fields() {
-        return new DataInputStream(new java.io.ByteArrayInputStream(payload));
+    /** Reads the fields of a payload. */
+    @FunctionalInterface
+    interface Parser<T> {
+        T read(ByteBuffer fields) throws BackupException;
+    }
+
+    /** Fails unless the parser reads exactly the payload. */
+    <T> T parse(Parser<T> parser) throws BackupException {
+        ByteBuffer fields = ByteBuffer.wrap(bytes, 0, length);
+        try {
+            T parsed = parser.read(fields);
+            if (fields.hasRemaining()) {
+                throw malformed();
+            }
+            return parsed;
+        } catch (BufferUnderflowException cut) {
+            throw malformed();
+        }
     }
 
     BackupException malformed() {

@@ -1,9 +1,8 @@
 package dev.ashlar.common.backup;
 
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
+import java.nio.ByteBuffer;
+import java.nio.BufferUnderflowException;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -79,61 +78,68 @@ final class ItemCodec {
     }
 
     static List<BackupItem> read(Frame frame) throws BackupException {
-        List<BackupItem> items = new ArrayList<>();
-        try (DataInputStream in = frame.fields()) {
-            while (in.available() > 0) {
-                int kind = in.readUnsignedByte();
-                if (kind == KIND_OF_KEYSPACE) {
-                    items.add(BackupItem.ofKeyspace(bytes(in)));
-                    continue;
-                }
-                if (kind == KIND_KEYSPACE) {
-                    String name = text(in);
-                    long quotaBytes = in.readLong();
-                    int requestsPerS = in.readInt();
-                    if (!BackupItem.isKeyspaceName(name) || quotaBytes < 0 || requestsPerS < 0) {
-                        throw frame.malformed();
+        return frame.parse(in -> {
+            List<BackupItem> items = new ArrayList<>();
+            while (in.hasRemaining()) {
+                int kind = Byte.toUnsignedInt(in.get());
+                switch (kind) {
+                    case KIND_ITEM -> items.add(readKey(in, frame));
+                    case KIND_OF_KEYSPACE -> items.add(BackupItem.ofKeyspace(bytes(in, in.getInt())));
+                    case KIND_KEYSPACE -> items.add(readKeyspace(in, frame));
+                    case KIND_SHARED -> {
+                        BackupItem key = readKey(in, frame);
+                        items.add(key);
+                        items.add(BackupItem.ofKeyspace(readRowAround(key.value(), in)));
                     }
-                    items.add(BackupItem.keyspace(name, quotaBytes, requestsPerS));
-                    continue;
-                }
-                if (kind != KIND_ITEM && kind != KIND_SHARED) {
-                    throw new BackupException(
-                            "the backup has an item of unknown kind " + kind + ": restore it with a newer version");
-                }
-                String key = text(in);
-                String contentType = text(in);
-                long revision = in.readLong();
-                long createRevision = in.readLong();
-                long ttlMs = in.readLong();
-                int length = in.readInt();
-                if (key.isEmpty() || ttlMs < 0 || length < 0 || length > VALUE_BYTES_MAX || length > in.available()) {
-                    throw frame.malformed();
-                }
-                byte[] value = in.readNBytes(length);
-                items.add(new BackupItem(key, value, contentType, revision, createRevision, ttlMs));
-                if (kind == KIND_SHARED) {
-                    ByteArrayOutputStream row = new ByteArrayOutputStream();
-                    row.writeBytes(bytes(in));
-                    row.writeBytes(value);
-                    row.writeBytes(bytes(in));
-                    items.add(BackupItem.ofKeyspace(row.toByteArray()));
+                    default ->
+                        throw new BackupException(
+                                "the backup has an item of unknown kind " + kind + ": restore it with a newer version");
                 }
             }
-        } catch (BackupException known) {
-            throw known;
-        } catch (IOException cut) {
-            throw frame.malformed();
-        }
-        return items;
+            return items;
+        });
     }
 
-    private static byte[] bytes(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > in.available()) {
-            throw new EOFException();
+    private static BackupItem readKey(ByteBuffer in, Frame frame) throws BackupException {
+        String key = text(in);
+        String contentType = text(in);
+        long revision = in.getLong();
+        long createRevision = in.getLong();
+        long ttlMs = in.getLong();
+        int length = in.getInt();
+        if (key.isEmpty() || ttlMs < 0 || length > VALUE_BYTES_MAX) {
+            throw frame.malformed();
         }
-        return in.readNBytes(length);
+        return new BackupItem(key, bytes(in, length), contentType, revision, createRevision, ttlMs);
+    }
+
+    private static BackupItem readKeyspace(ByteBuffer in, Frame frame) throws BackupException {
+        String name = text(in);
+        long quotaBytes = in.getLong();
+        int requestsPerS = in.getInt();
+        if (!BackupItem.isKeyspaceName(name) || quotaBytes < 0 || requestsPerS < 0) {
+            throw frame.malformed();
+        }
+        return BackupItem.keyspace(name, quotaBytes, requestsPerS);
+    }
+
+    private static byte[] readRowAround(byte[] value, ByteBuffer in) {
+        byte[] before = bytes(in, in.getInt());
+        byte[] after = bytes(in, in.getInt());
+        return ByteBuffer.allocate(before.length + value.length + after.length)
+                .put(before)
+                .put(value)
+                .put(after)
+                .array();
+    }
+
+    private static byte[] bytes(ByteBuffer in, int length) {
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[length];
+        in.get(bytes);
+        return bytes;
     }
 
     static void text(DataOutputStream out, String text) throws IOException {
@@ -142,11 +148,7 @@ final class ItemCodec {
         out.write(utf8);
     }
 
-    static String text(DataInputStream in) throws IOException {
-        int length = in.readUnsignedShort();
-        if (length > in.available()) {
-            throw new EOFException();
-        }
-        return new String(in.readNBytes(length), StandardCharsets.UTF_8);
+    static String text(ByteBuffer in) {
+        return new String(bytes(in, Short.toUnsignedInt(in.getShort())), StandardCharsets.UTF_8);
     }
 }

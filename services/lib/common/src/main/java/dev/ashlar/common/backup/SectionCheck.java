@@ -1,7 +1,8 @@
 package dev.ashlar.common.backup;
 
-import java.io.DataInputStream;
-import java.io.IOException;
+import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
@@ -9,16 +10,28 @@ import java.util.Optional;
 
 /** Verifies the frames of one section: their order, the order of the keys, and the summary at the end. */
 final class SectionCheck {
+    /** How much is verified beyond the checksums and the types of the frames. */
+    enum Depth {
+        /** Nothing more: items are not decoded. */
+        FRAMES,
+        /** The order, the number and the size of the items. */
+        ITEMS,
+        /** The items, and their SHA-256. */
+        HASH
+    }
+
     private final int shard;
+    private final Depth depth;
     private final MessageDigest digest = Sha256.digest();
     private boolean begun;
     private long revision;
     private long items;
     private long payloadBytes;
-    private String lastKey = "";
+    private byte[] lastKey = new byte[0];
     private Optional<ShardSummary> summary = Optional.empty();
 
-    SectionCheck(int shard) {
+    SectionCheck(int shard, Depth depth) {
+        this.depth = depth;
         this.shard = shard;
     }
 
@@ -38,8 +51,10 @@ final class SectionCheck {
         }
         switch (frame.type()) {
             case Frame.ITEMS -> {
-                List<BackupItem> read = ItemCodec.read(frame);
-                digest.update(frame.payload());
+                List<BackupItem> read = depth == Depth.FRAMES ? List.of() : ItemCodec.read(frame);
+                if (depth == Depth.HASH) {
+                    digest.update(frame.bytes(), 0, frame.length());
+                }
                 for (BackupItem item : read) {
                     count(item);
                 }
@@ -58,57 +73,45 @@ final class SectionCheck {
         if (item.isOfKeyspace()) {
             return;
         }
-        if (items > 0 && compareUtf8(lastKey, item.key()) >= 0) {
+        byte[] key = item.key().getBytes(StandardCharsets.UTF_8);
+        if (Arrays.compareUnsigned(lastKey, key) >= 0) {
             throw new BackupException("the keys of shard " + shard + " are out of order: the backup is damaged");
         }
-        lastKey = item.key();
+        lastKey = key;
         items++;
         payloadBytes += item.payloadBytes();
-    }
-
-    private static int compareUtf8(String a, String b) {
-        return java.util.Arrays.compareUnsigned(
-                a.getBytes(java.nio.charset.StandardCharsets.UTF_8),
-                b.getBytes(java.nio.charset.StandardCharsets.UTF_8));
     }
 
     private void begin(Frame frame) throws BackupException {
         if (frame.type() != Frame.SHARD) {
             throw new BackupException("the section of shard " + shard + " is missing: the backup is damaged");
         }
-        try (DataInputStream fields = frame.fields()) {
-            int found = fields.readInt();
-            revision = fields.readLong();
-            if (found != shard || fields.available() > 0) {
+        revision = frame.parse(fields -> {
+            if (fields.getInt() != shard) {
                 throw frame.malformed();
             }
-        } catch (BackupException known) {
-            throw known;
-        } catch (IOException cut) {
-            throw frame.malformed();
-        }
+            return fields.getLong();
+        });
         begun = true;
     }
 
     private void end(Frame frame) throws BackupException {
+        ShardSummary declared = frame.parse(SectionCheck::readSummary);
         ShardSummary counted = new ShardSummary(
-                shard, revision, items, payloadBytes, HexFormat.of().formatHex(digest.digest()));
-        try (DataInputStream fields = frame.fields()) {
-            ShardSummary said = readSummary(fields);
-            if (!said.equals(counted) || fields.available() > 0) {
-                throw new BackupException("the section of shard " + shard + " is damaged: it contains " + counted
-                        + " but declares " + said);
-            }
-        } catch (BackupException known) {
-            throw known;
-        } catch (IOException cut) {
-            throw frame.malformed();
+                shard,
+                revision,
+                depth == Depth.FRAMES ? declared.items() : items,
+                depth == Depth.FRAMES ? declared.payloadBytes() : payloadBytes,
+                depth == Depth.HASH ? HexFormat.of().formatHex(digest.digest()) : declared.sha256());
+        if (!declared.equals(counted)) {
+            throw new BackupException("the section of shard " + shard + " is damaged: it contains " + counted
+                    + " but declares " + declared);
         }
         summary = Optional.of(counted);
     }
 
-    static ShardSummary readSummary(DataInputStream fields) throws IOException {
+    private static ShardSummary readSummary(ByteBuffer fields) {
         return new ShardSummary(
-                fields.readInt(), fields.readLong(), fields.readLong(), fields.readLong(), ItemCodec.text(fields));
+                fields.getInt(), fields.getLong(), fields.getLong(), fields.getLong(), ItemCodec.text(fields));
     }
 }

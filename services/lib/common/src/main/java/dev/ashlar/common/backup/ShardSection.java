@@ -17,7 +17,7 @@ public final class ShardSection {
     private final int shard;
     private final long revision;
     private final MessageDigest digest = Sha256.digest();
-    private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+    private final PendingItems pending = new PendingItems();
     private final DataOutputStream fields = new DataOutputStream(pending);
     private long items;
     private long payloadBytes;
@@ -71,10 +71,17 @@ public final class ShardSection {
 
     private void flush() throws IOException {
         if (pending.size() > 0) {
-            byte[] payload = pending.toByteArray();
+            Frame frame = pending.frame();
+            digest.update(frame.bytes(), 0, frame.length());
+            frame.writeTo(out);
             pending.reset();
-            digest.update(payload);
-            new Frame(Frame.ITEMS, payload).writeTo(out);
+        }
+    }
+
+    /** Buffer that becomes a frame without a copy. */
+    private static final class PendingItems extends ByteArrayOutputStream {
+        Frame frame() {
+            return new Frame(Frame.ITEMS, buf, count);
         }
     }
 

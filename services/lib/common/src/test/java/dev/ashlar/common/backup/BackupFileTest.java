@@ -148,6 +148,7 @@ class BackupFileTest {
         assertThatThrownBy(() -> readAll(backup, new ArrayList<>()))
                 .as("byte %d of %d", at, backup.length)
                 .isInstanceOf(BackupException.class);
+        assertThatThrownBy(() -> reread(backup, new ArrayList<>())).isInstanceOf(BackupException.class);
     }
 
     @RepeatedTest(100)
@@ -156,6 +157,7 @@ class BackupFileTest {
         byte[] backup = backup(items(random, 20));
         byte[] cut = Arrays.copyOf(backup, random.nextInt(backup.length));
         assertThatThrownBy(() -> readAll(cut, new ArrayList<>())).isInstanceOf(BackupException.class);
+        assertThatThrownBy(() -> reread(cut, new ArrayList<>())).isInstanceOf(BackupException.class);
     }
 
     /** Omits, duplicates or swaps whole frames, each of which is valid by itself. */
@@ -214,6 +216,36 @@ class BackupFileTest {
                 .isInstanceOf(BackupException.class);
     }
 
+    @Test
+    void aSecondReadingReturnsTheSameItems() throws IOException {
+        for (byte[] file : List.of(backup(items(new Random(1), 500)), snapshot(new byte[] {1}))) {
+            List<BackupItem> first = new ArrayList<>();
+            List<BackupItem> second = new ArrayList<>();
+
+            assertThat(reread(file, second).shards()).isEqualTo(readAll(file, first).shards());
+            assertThat(second)
+                    .usingRecursiveComparison()
+                    .withEqualsForType(Arrays::equals, byte[].class)
+                    .isEqualTo(first);
+        }
+    }
+
+    @Test
+    void aChangedValueWithAValidCrcPassesTheRelayAndIsRefusedByTheReader() throws IOException {
+        List<byte[]> right = frames(backup(List.of(new BackupItem("a", new byte[] {1}, "t", 1, 1, 0))));
+        List<byte[]> wrong = frames(backup(List.of(new BackupItem("a", new byte[] {2}, "t", 1, 1, 0))));
+        ByteArrayOutputStream section = new ByteArrayOutputStream();
+        List.of(right.get(2), wrong.get(3), right.get(4)).forEach(section::writeBytes);
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+
+        BackupWriter writer = new BackupWriter(file, new BackupHeader("c", 1, "v", 1));
+        writer.shard(0, new ByteArrayInputStream(section.toByteArray()));
+        writer.finish();
+
+        assertThatThrownBy(() -> readAll(file.toByteArray(), new ArrayList<>()))
+                .hasMessageContaining("the section of shard 0 is damaged");
+    }
+
     private static void assertRefused(List<byte[]> parts, String what) {
         ByteArrayOutputStream joined = new ByteArrayOutputStream();
         parts.forEach(joined::writeBytes);
@@ -228,14 +260,21 @@ class BackupFileTest {
         ByteArrayInputStream in = new ByteArrayInputStream(backup, 10, backup.length - 10);
         while (in.available() > 0) {
             ByteArrayOutputStream frame = new ByteArrayOutputStream();
-            Frame.read(in).writeTo(frame);
+            new Frame.Reader(in).copyNext(frame);
             parts.add(frame.toByteArray());
         }
         return parts;
     }
 
     private static BackupReader readAll(byte[] backup, List<BackupItem> into) throws IOException {
-        BackupReader reader = new BackupReader(new ByteArrayInputStream(backup));
+        return readAll(new BackupReader(new ByteArrayInputStream(backup)), into);
+    }
+
+    private static BackupReader reread(byte[] backup, List<BackupItem> into) throws IOException {
+        return readAll(BackupReader.ofVerified(new ByteArrayInputStream(backup)), into);
+    }
+
+    private static BackupReader readAll(BackupReader reader, List<BackupItem> into) throws IOException {
         for (List<BackupItem> part = reader.next(); !part.isEmpty(); part = reader.next()) {
             into.addAll(part);
         }
