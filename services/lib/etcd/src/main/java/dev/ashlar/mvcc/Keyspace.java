@@ -150,7 +150,7 @@ public class Keyspace {
      * @param last last row of the previous part; empty for the first part
      * @return an empty list at the end, and for a keyspace that nobody has changed
      */
-    public List<SavedRow> saved(Optional<SavedRow> last) throws IOException {
+    public List<UnreadRow> saved(Optional<SavedRow> last) throws IOException {
         return new SavedRows(versions, leases, counters).next(last, readAuth());
     }
 
@@ -164,8 +164,7 @@ public class Keyspace {
 
     /** The next keys in their order, about a mebibyte of them; empty at the end. */
     public List<KeyValue> keysAfter(ByteString last) throws IOException {
-        return new SavedRows(versions, leases, counters)
-                .keysAfter(last).stream().map(row -> row.getKey().getKv()).toList();
+        return versions.values(new SavedRows(versions, leases, counters).keysAfter(last));
     }
 
     // ---- Reads

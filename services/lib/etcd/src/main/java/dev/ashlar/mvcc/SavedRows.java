@@ -1,5 +1,6 @@
 package dev.ashlar.mvcc;
 
+import dev.ashlar.etcd.proto.KeyVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ final class SavedRows {
     }
 
     /** See {@link Keyspace#saved}. */
-    List<SavedRow> next(Optional<SavedRow> last, AuthRow auth) throws IOException {
+    List<UnreadRow> next(Optional<SavedRow> last, AuthRow auth) throws IOException {
         if (counters.getRestoring()) {
             throw EtcdError.RESTORING.exception();
         }
@@ -38,9 +39,16 @@ final class SavedRows {
                 || last.filter(SavedRow::hasRevision).isPresent()) {
             return List.of();
         }
-        List<SavedRow> keys =
+        List<Versions.Found> keys =
                 keysAfter(last.map(row -> row.getKey().getKv().getKey()).orElse(ByteString.EMPTY));
-        return keys.isEmpty() ? end(auth, counters.getRevision()) : keys;
+        if (keys.isEmpty()) {
+            return end(auth, counters.getRevision()).stream()
+                    .map(row -> new UnreadRow(Optional.empty(), () -> row))
+                    .toList();
+        }
+        return keys.stream()
+                .map(one -> new UnreadRow(Optional.of(one.version()), () -> row(one.key(), one.version())))
+                .toList();
     }
 
     /** Whether nobody has changed the keyspace. */
@@ -51,7 +59,7 @@ final class SavedRows {
     }
 
     /** The keys after {@code last}, about a mebibyte of them; empty at the end. */
-    List<SavedRow> keysAfter(ByteString last) throws IOException {
+    List<Versions.Found> keysAfter(ByteString last) throws IOException {
         List<Versions.Found> found = new ArrayList<>();
         StepLimit limit = new StepLimit(PART_KEYS, PART_BYTES);
         versions.newestIn(new KeyRange(last.concat(ZERO), ZERO), one -> {
@@ -59,20 +67,17 @@ final class SavedRows {
                     && one.version().getLease() == counters.getRevocation().getLease();
             return isRevoked || (found.add(one) && limit.add(one.version().getBytes()));
         });
-        List<SavedRow> part = new ArrayList<>();
-        for (Versions.Found one : found) {
-            part.add(SavedRow.newBuilder()
-                    .setKey(SavedKey.newBuilder()
-                            .setKv(versions.value(one.key(), one.version()))
-                            .setChange(one.version().getChange())
-                            // The items of a backup have the content types of the key table.
-                            .setContentType(
-                                    one.version().getCreateSequence() == 0
-                                            ? one.version().getContentType()
-                                            : ""))
-                    .build());
-        }
-        return part;
+        return found;
+    }
+
+    private SavedRow row(ByteString key, KeyVersion version) throws IOException {
+        return SavedRow.newBuilder()
+                .setKey(SavedKey.newBuilder()
+                        .setKv(versions.read(key, version).orElseThrow(() -> Versions.missing(version)))
+                        .setChange(version.getChange())
+                        // The items of a backup have the content types of the key table.
+                        .setContentType(version.getCreateSequence() == 0 ? version.getContentType() : ""))
+                .build();
     }
 
     /** What follows the last key. */

@@ -121,7 +121,7 @@ public final class Versions {
         return read(key, version).orElseThrow(() -> missing(version)).getValue().equals(value);
     }
 
-    private static IOException missing(KeyVersion version) {
+    static IOException missing(KeyVersion version) {
         return new IOException("the value of revision " + version.getModRevision() + " is missing");
     }
 

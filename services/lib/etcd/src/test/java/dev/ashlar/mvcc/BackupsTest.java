@@ -93,11 +93,19 @@ class BackupsTest {
         assertThat(scanned[0]).isEqualTo(50);
     }
 
+    static List<SavedRow> read(List<UnreadRow> part) throws IOException {
+        List<SavedRow> rows = new ArrayList<>();
+        for (UnreadRow row : part) {
+            rows.add(row.content().read());
+        }
+        return rows;
+    }
+
     private static List<List<SavedRow>> parts(MvccKeyspace keyspace) throws IOException {
         List<List<SavedRow>> parts = new ArrayList<>();
-        for (List<SavedRow> part = keyspace.saved(Optional.empty());
+        for (List<SavedRow> part = read(keyspace.saved(Optional.empty()));
                 !part.isEmpty();
-                part = keyspace.saved(Optional.of(part.getLast()))) {
+                part = read(keyspace.saved(Optional.of(part.getLast())))) {
             parts.add(part);
         }
         return parts;

@@ -100,7 +100,7 @@ class StepLimitTest {
             }
         };
 
-        List<SavedRow> part = Keyspace.view(counting, number).saved(Optional.empty());
+        List<SavedRow> part = BackupsTest.read(Keyspace.view(counting, number).saved(Optional.empty()));
 
         assertThat(part).hasSize(visited.get()).hasSize(1);
     }

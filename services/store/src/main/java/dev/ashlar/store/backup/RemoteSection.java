@@ -12,10 +12,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
 
 /**
- * The body of another store's answer as a stream that blocks. A chunk is asked for when the one before has been read,
- * so memory is bounded by what the connection holds. For one platform thread.
+ * The body of another store's answer as a stream that blocks. At most {@value #WINDOW_CHUNKS} chunks wait to be read.
+ * For one platform thread.
  */
 final class RemoteSection extends InputStream {
+    static final int CHUNK_BYTES_MAX = 64 << 10;
+
+    private static final int WINDOW_CHUNKS = 16;
     private static final long STALLED_MS = 60_000;
     private static final Object END = new Object();
 
@@ -24,6 +27,7 @@ final class RemoteSection extends InputStream {
     private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
     private Buffer current = Buffer.buffer();
     private int position;
+    private long chunks;
     private boolean ended;
 
     /** On the event loop of the response, before anything of its body has come. */
@@ -35,7 +39,7 @@ final class RemoteSection extends InputStream {
         response.exceptionHandler(
                 failed -> arrived.add(new IOException("the leader aborted the transfer: " + failed.getMessage())));
         response.endHandler(end -> arrived.add(END));
-        response.fetch(1);
+        response.fetch(WINDOW_CHUNKS);
     }
 
     int status() {
@@ -84,7 +88,9 @@ final class RemoteSection extends InputStream {
                 case Buffer chunk -> {
                     current = chunk;
                     position = 0;
-                    context.runOnContext(now -> response.fetch(1));
+                    if (++chunks % (WINDOW_CHUNKS / 2) == 0) {
+                        context.runOnContext(now -> response.fetch(WINDOW_CHUNKS / 2));
+                    }
                     return chunk.length() > 0 || more();
                 }
                 default -> {

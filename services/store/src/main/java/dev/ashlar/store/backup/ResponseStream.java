@@ -18,7 +18,7 @@ import io.vertx.core.http.HttpServerResponse;
  */
 final class ResponseStream extends OutputStream {
     private static final int CHUNK_BYTES = 64 << 10;
-    private static final int CHUNKS_IN_FLIGHT_MAX = 8;
+    private static final int CHUNKS_IN_FLIGHT_MAX = 16;
 
     private final HttpServerResponse response;
     private final Context context;
@@ -56,9 +56,13 @@ final class ResponseStream extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        pending.appendBytes(bytes, offset, length);
-        if (pending.length() >= CHUNK_BYTES) {
-            send();
+        for (int done = 0; done < length; ) {
+            int count = Math.min(length - done, CHUNK_BYTES - pending.length());
+            pending.appendBytes(bytes, offset + done, count);
+            done += count;
+            if (pending.length() == CHUNK_BYTES) {
+                send();
+            }
         }
     }
 

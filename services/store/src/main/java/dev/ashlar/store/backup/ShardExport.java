@@ -5,9 +5,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntPredicate;
 
-import com.google.protobuf.ByteString;
 
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.common.backup.BackupItem;
@@ -34,7 +32,8 @@ public final class ShardExport {
     private ShardExport() {}
 
     /**
-     * @param compact whether a key that both APIs share has its value once, which release 0.1.0 cannot read
+     * @param compact whether a key that both APIs share has its value once, which release 0.1.0 cannot read. It
+     *     applies only to a shard that has reached data format 4
      * @param servesEtcd whether clients of etcd's API may have read the keys. Otherwise the keyspace {@code default} is left
      *     out while they have written nothing, so that the backup fits any number of shards
      */
@@ -60,19 +59,19 @@ public final class ShardExport {
                     || (isDefault && !form.servesEtcd() && isUnused(view, entry))) {
                 continue;
             }
-            if (isDefault && form.compact() && view.isJoined(Keyspaces.DEFAULT)) {
+            if (isDefault && form.compact() && hasItemsInRows(view)) {
                 shared = Optional.of(entry);
             } else {
                 entries.add(entry);
             }
         }
         if (shared.isPresent()) {
-            writeShared(view, shared.get(), section);
+            writeRows(view, shared.get(), true, section);
         } else {
-            writeItems(view, section::add);
+            writeItems(view, section);
         }
         for (KeyspaceEntry entry : entries) {
-            write(view, entry, section);
+            writeRows(view, entry, false, section);
         }
         return section.end();
     }
@@ -90,9 +89,9 @@ public final class ShardExport {
         view.checkThatNotRestored(number);
         ShardSection section = ShardSection.begin(out, 0, view.revision());
         if (view.isJoined(number)) {
-            writeItems(view, section::add);
+            writeItems(view, section);
         }
-        write(view, keyspace, section);
+        writeRows(view, keyspace, false, section);
         return section.end();
     }
 
@@ -111,111 +110,68 @@ public final class ShardExport {
                 && entry.getRequestsPerS() == 0
                 && (view.isHttpOnly(entry.getNumber())
                         || view.keyspace(entry.getNumber(), Optional.empty()).stream()
-                                .allMatch(SavedRow::hasRevision));
+                                .allMatch(saved -> saved.row().hasRevision()));
     }
 
-    @FunctionalInterface
-    private interface ItemSink {
-        void add(BackupItem item) throws IOException;
+    /** Whether the rows of {@code default} bring all items with them. A keyspace at its first revision saves no rows. */
+    private static boolean hasItemsInRows(KvView view) throws IOException {
+        return view.isKeyTable(Keyspaces.DEFAULT)
+                && view.isJoined(Keyspaces.DEFAULT)
+                && !view.keyspace(Keyspaces.DEFAULT, Optional.empty()).isEmpty();
     }
 
-    private static void writeItems(KvView view, ItemSink sink) throws IOException {
-        long timeMs = view.timeMs();
+    private static void writeItems(KvView view, ShardSection section) throws IOException {
         Optional<String> after = Optional.empty();
         for (List<Item> part = view.items(after); !part.isEmpty(); part = view.items(after)) {
             for (Item item : part) {
-                if (item.expiresAtMs() == 0 || item.expiresAtMs() > timeMs) {
-                    sink.add(new BackupItem(
-                            item.key(),
-                            item.value(),
-                            item.contentType(),
-                            item.revision(),
-                            item.createRevision(),
-                            item.expiresAtMs() == 0 ? 0 : item.expiresAtMs() - timeMs));
-                }
+                addUnlessExpired(item, view.timeMs(), section);
             }
             after = Optional.of(part.getLast().key());
         }
     }
 
-    private static void write(KvView view, KeyspaceEntry entry, ShardSection section) throws IOException {
-        begin(entry, section);
-        new SavedRows(view, entry.getNumber()).writeRest(section);
+    private static void addUnlessExpired(Item item, long timeMs, ShardSection section) throws IOException {
+        if (item.expiresAtMs() == 0) {
+            section.add(backupItem(item, 0));
+        } else if (item.expiresAtMs() > timeMs) {
+            section.add(backupItem(item, item.expiresAtMs() - timeMs));
+        }
     }
 
-    /** Merges the keys of {@code /v1/kv} with the rows of {@code default}: both are in the order of their keys. */
-    private static void writeShared(KvView view, KeyspaceEntry entry, ShardSection section) throws IOException {
+    private static BackupItem backupItem(Item item, long ttlMs) {
+        return new BackupItem(
+                item.key(), item.value(), item.contentType(), item.revision(), item.createRevision(), ttlMs);
+    }
+
+    /** Writes the rows of a keyspace and, if {@code withItems}, the keys of {@code /v1/kv} that these rows are. */
+    private static void writeRows(KvView view, KeyspaceEntry entry, boolean withItems, ShardSection section)
+            throws IOException {
         begin(entry, section);
-        SavedRows rows = new SavedRows(view, Keyspaces.DEFAULT);
-        writeItems(view, item -> {
-            ByteString key = ByteString.copyFromUtf8(item.key());
-            while (rows.nextKeyMatches(key, order -> order < 0)) {
-                section.add(BackupItem.ofKeyspace(rows.take()));
+        int keyspace = entry.getNumber();
+        for (List<KvView.Saved> part = view.keyspace(keyspace, Optional.empty());
+                !part.isEmpty();
+                part = view.keyspace(keyspace, Optional.of(part.getLast().row()))) {
+            for (KvView.Saved saved : part) {
+                SavedRow row = saved.row();
+                Optional<Item> item = withItems ? saved.item() : Optional.empty();
+                if (saved.isCopyOfExpiringKey()) {
+                    if (item.isPresent()) {
+                        addUnlessExpired(item.get(), view.timeMs(), section);
+                    }
+                } else if (item.isPresent()) {
+                    section.addShared(backupItem(item.get(), 0), row.toByteArray());
+                } else if (row.hasRevision() && view.isHttpOnly(keyspace)) {
+                    section.add(BackupItem.ofKeyspace(EtcdRow.httpOnlyEnd(row.getRevision())));
+                } else {
+                    section.add(BackupItem.ofKeyspace(row.toByteArray()));
+                }
             }
-            if (rows.nextKeyMatches(key, order -> order == 0)) {
-                section.addShared(item, rows.take());
-            } else {
-                section.add(item);
-            }
-        });
-        rows.writeRest(section);
+        }
     }
 
     private static void begin(KeyspaceEntry entry, ShardSection section) throws IOException {
         if (entry.getNumber() != Keyspaces.DEFAULT || entry.getQuotaBytes() != 0 || entry.getRequestsPerS() != 0) {
             section.add(BackupItem.keyspace(entry.getName(), entry.getQuotaBytes(), entry.getRequestsPerS()));
-        }
-    }
-
-    /** Cursor over the rows that a backup has of a keyspace. */
-    private static final class SavedRows {
-        private final KvView view;
-        private final int keyspace;
-        private List<SavedRow> part;
-        private int index;
-        /** Whether the row at {@link #index} belongs into the backup. Finding that out takes a lookup. */
-        private boolean isChecked;
-
-        SavedRows(KvView view, int keyspace) throws IOException {
-            this.view = view;
-            this.keyspace = keyspace;
-            this.part = view.keyspace(keyspace, Optional.empty());
-        }
-
-        private boolean hasNext() throws IOException {
-            while (!isChecked && !part.isEmpty()) {
-                if (index == part.size()) {
-                    part = view.keyspace(keyspace, Optional.of(part.getLast()));
-                    index = 0;
-                } else if (view.isCopyOfExpiringKey(keyspace, part.get(index))) {
-                    index++;
-                } else {
-                    isChecked = true;
-                }
-            }
-            return isChecked;
-        }
-
-        /** Whether the next row is a key, and its comparison with {@code key} passes the test. */
-        boolean nextKeyMatches(ByteString key, IntPredicate order) throws IOException {
-            return hasNext()
-                    && part.get(index).hasKey()
-                    && order.test(ByteString.unsignedLexicographicalComparator()
-                            .compare(part.get(index).getKey().getKv().getKey(), key));
-        }
-
-        byte[] take() throws IOException {
-            SavedRow row = part.get(index++);
-            isChecked = false;
-            return row.hasRevision() && view.isHttpOnly(keyspace)
-                    ? EtcdRow.httpOnlyEnd(row.getRevision())
-                    : row.toByteArray();
-        }
-
-        void writeRest(ShardSection section) throws IOException {
-            while (hasNext()) {
-                section.add(BackupItem.ofKeyspace(take()));
-            }
         }
     }
 

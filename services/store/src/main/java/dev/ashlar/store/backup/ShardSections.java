@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -43,7 +42,7 @@ import dev.ashlar.store.replica.Replicas;
  * <ol>
  *   <li>A shard that is led here: confirm the leadership (read barrier), so that every acknowledged write is in it, and
  *       read a view.
- *   <li>One that is led elsewhere: ask its leader for the section, and check it on the way.
+ *   <li>One that is led elsewhere: ask its leader for the section, and check its frames on the way.
  *   <li>Without a leader, or when the leader cannot be reached: try again for a while, as long as nothing of the
  *       section has been written. After that a fault ends the backup.
  * </ol>
@@ -77,7 +76,7 @@ public class ShardSections {
         this.access = access;
         this.http = access.client(
                 vertx,
-                new HttpClientOptions().setConnectTimeout(CONNECT_TIMEOUT_MS).setKeepAlive(false));
+                new HttpClientOptions().setConnectTimeout(CONNECT_TIMEOUT_MS).setKeepAlive(false).setMaxChunkSize(RemoteSection.CHUNK_BYTES_MAX));
     }
 
     /** Writes the section of a shard into a backup. */
@@ -92,7 +91,7 @@ public class ShardSections {
                     }
                 } else {
                     try (RemoteSection section = remote(shard, compact, excluded)) {
-                        backup.shard(shard, new BufferedInputStream(section));
+                        backup.shard(shard, section);
                     }
                 }
                 return;

@@ -49,7 +49,12 @@ public class KeyspaceStateReader implements KeyspaceReader {
 
     /** The rows of a view, for any thread. */
     protected final Table rowsOf(StateView view) {
-        return new ViewedRows(database, view);
+        return new ViewedRows(database, view, true);
+    }
+
+    /** As {@link #rowsOf}, for a reader of all data, which leaves the block cache to the clients. */
+    public final Table coldRowsOf(StateView view) {
+        return new ViewedRows(database, view, false);
     }
 
     @Override

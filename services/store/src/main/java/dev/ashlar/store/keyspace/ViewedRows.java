@@ -10,19 +10,21 @@ import dev.ashlar.raft.state.StateView;
 /** Rows at one moment, for any thread. */
 final class ViewedRows extends RocksRows {
     private final StateView view;
+    private final boolean fillsCache;
 
-    ViewedRows(StateDatabase database, StateView view) {
+    ViewedRows(StateDatabase database, StateView view, boolean fillsCache) {
         super(database);
         this.view = view;
+        this.fillsCache = fillsCache;
     }
 
     @Override
     public Optional<byte[]> get(byte[] key) throws IOException {
-        return Optional.ofNullable(database.get(view, key));
+        return Optional.ofNullable(fillsCache ? database.get(view, key) : database.getCold(view, key));
     }
 
     @Override
     void walk(byte[] low, byte[] high, Walk<?> walk) throws IOException {
-        database.walk(view, low, high, walk);
+        database.walk(view, low, high, fillsCache, walk);
     }
 }

@@ -1,5 +1,7 @@
 package dev.ashlar.store.kv;
 
+import dev.ashlar.store.kv.row.TableSource;
+import dev.ashlar.mvcc.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,8 @@ import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * View of a whole shard at one moment, which is read in parts while the shard goes on. Only one platform thread at a
- * time may use it. Reads fail when the replica is closed or replaced by a snapshot in the meantime.
+ * time may use it. Reads fail when the replica is closed or replaced by a snapshot in the meantime. Keys and
+ * values do not enter the block cache.
  */
 public final class KvView implements AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
@@ -38,6 +41,8 @@ public final class KvView implements AutoCloseable {
 
     private final ShardReader shard;
     private final StateView view;
+    private final Table rows;
+    private final ParallelReads values = new ParallelReads(System::nanoTime);
     private final long index;
     private final long revision;
     private final long timeMs;
@@ -46,6 +51,7 @@ public final class KvView implements AutoCloseable {
     KvView(ShardReader shard, StateView view, long index, long revision, long timeMs) {
         this.shard = shard;
         this.view = view;
+        this.rows = shard.coldRowsOf(view);
         this.index = index;
         this.revision = revision;
         this.timeMs = timeMs;
@@ -82,16 +88,18 @@ public final class KvView implements AutoCloseable {
             if (part.isEmpty()) {
                 break;
             }
-            for (StoredKey key : part) {
-                String name = Keys.nameOf(key.name());
-                if (!name.isEmpty()) {
-                    items.add(key.item(name, key.meta().expiresAtMs()));
-                }
-            }
-            items.removeIf(item -> item.value().length > Limits.VALUE_BYTES_MAX);
+            values.all(part, KvView::item).forEach(item -> item.ifPresent(items::add));
             last = Optional.of(part.getLast().name());
         }
         return items;
+    }
+
+    private static Optional<Item> item(StoredKey key) throws IOException {
+        String name = Keys.nameOf(key.name());
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(key.item(name, key.meta().expiresAtMs()))
+                        .filter(item -> item.value().length <= Limits.VALUE_BYTES_MAX);
     }
 
     private static List<StoredKey> part(KeySource keys, NameRange range) throws IOException {
@@ -118,7 +126,7 @@ public final class KvView implements AutoCloseable {
 
     private KeySource keys() throws IOException {
         if (source.isEmpty()) {
-            source = Optional.of(shard.keysOf(view));
+            source = Optional.of(shard.keysOf(rows));
         }
         return source.get();
     }
@@ -144,26 +152,59 @@ public final class KvView implements AutoCloseable {
     }
 
     /**
+     * Row of a keyspace for a backup.
+     *
+     * @param item the same key as {@link #items} has it, if the keyspace {@link #isKeyTable}
+     * @param isCopyOfExpiringKey whether {@code /v1/kv} has the key with a ttl. A backup leaves such a row out, since it
+     *     would outlive the key if that expired during the restore. A key that is too large to be an item keeps its row,
+     *     and loses its ttl
+     */
+    public record Saved(SavedRow row, Optional<Item> item, boolean isCopyOfExpiringKey) {}
+
+    /**
      * Returns the next rows that a backup has of a keyspace, about a mebibyte of them.
      *
      * @param last last row of the previous part; empty for the first part
      * @return an empty list at the end
      */
-    public List<SavedRow> keyspace(int number, Optional<SavedRow> last) throws IOException {
-        return shard.readKeyspace(view, number, keyspace -> keyspace.saved(last));
+    public List<Saved> keyspace(int number, Optional<SavedRow> last) throws IOException {
+        Keyspace keyspace = Keyspace.view(rows, number);
+        Optional<TableSource> table = keyTable(number);
+        boolean hasCopies = table.isEmpty() && number == Keyspaces.DEFAULT && keyspace.isJoined();
+        KeySource keys = keys();
+        return values.all(
+                keyspace.saved(last),
+                unread -> {
+                    SavedRow row = unread.content().read();
+                    KeyValue kv = row.getKey().getKv();
+                    if (!row.hasKey() || kv.getValue().size() > Limits.VALUE_BYTES_MAX) {
+                        return new Saved(row, Optional.empty(), false);
+                    }
+                    byte[] name = kv.getKey().toByteArray();
+                    if (table.isEmpty()) {
+                        return new Saved(
+                                row,
+                                Optional.empty(),
+                                hasCopies && keys.get(name).filter(KvView::hasTtl).isPresent());
+                    }
+                    StoredKey key = table.get().stored(name, unread.version().orElseThrow(), kv.getValue()::toByteArray);
+                    return new Saved(row, item(key), hasTtl(key));
+                });
     }
 
-    /**
-     * Whether a row of a keyspace is the copy of a key with a ttl in {@code /v1/kv}. A backup leaves such copies out, since
-     * they would outlive the key if it expired during the restore. A key that is too large to be an item is saved here, without its ttl.
-     */
-    public boolean isCopyOfExpiringKey(int number, SavedRow row) throws IOException {
-        byte[] name = row.getKey().getKv().getKey().toByteArray();
-        return number == Keyspaces.DEFAULT
-                && row.hasKey()
-                && row.getKey().getKv().getValue().size() <= Limits.VALUE_BYTES_MAX
-                && keys().get(name).filter(key -> key.meta().expiresAtMs() != 0).isPresent()
-                && isJoined(number);
+    private static boolean hasTtl(StoredKey key) {
+        return key.meta().expiresAtMs() != 0;
+    }
+
+    /** Whether the rows of a keyspace are all the keys of {@code /v1/kv}, and not copies as before data format 4. */
+    public boolean isKeyTable(int number) throws IOException {
+        return keyTable(number).isPresent();
+    }
+
+    private Optional<TableSource> keyTable(int number) throws IOException {
+        return ShardKeys.keyTable(rows)
+                .filter(row -> row.getKeyspace() == number && !row.getMigrating())
+                .map(row -> new TableSource(rows, row));
     }
 
     /** Whether a keyspace has the unfinished copy of an etcd. */
@@ -183,7 +224,7 @@ public final class KvView implements AutoCloseable {
 
     /** The next keys of the keyspace {@code default}, in their order, about a mebibyte of them; empty at the end. */
     public List<KeyValue> defaultKeyspace(ByteString after) throws IOException {
-        return shard.readKeyspace(view, Keyspaces.DEFAULT, keyspace -> keyspace.keysAfter(after));
+        return Keyspace.view(rows, Keyspaces.DEFAULT).keysAfter(after);
     }
 
     /**
@@ -220,6 +261,7 @@ public final class KvView implements AutoCloseable {
 
     @Override
     public void close() {
+        values.close();
         view.close();
     }
 }

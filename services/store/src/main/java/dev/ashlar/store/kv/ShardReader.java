@@ -109,7 +109,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
             // A view has the value of the version that it has.
         }
         try (StateView view = database.openView()) {
-            return get(keysOf(view), key);
+            return get(keysOf(rowsOf(view)), key);
         }
     }
 
@@ -119,8 +119,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     }
 
     /** The keys of a view, in the data format that it has. */
-    KeySource keysOf(StateView view) throws IOException {
-        Table rows = rowsOf(view);
+    KeySource keysOf(Table rows) throws IOException {
         Optional<KeyTableRow> row = ShardKeys.keyTable(rows);
         if (row.isEmpty()) {
             return older.keys(rows);
@@ -138,7 +137,7 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
         if (isClosed(view)) {
             throw KeyTableStatus.closedError();
         }
-        return keysOf(view);
+        return keysOf(rowsOf(view));
     }
 
     boolean isClosed(StateView view) throws IOException {

@@ -46,6 +46,6 @@ class ResponseStreamTest {
             assertThat(body.readAllBytes()).hasSize(200_000);
         }
 
-        assertThat(paced).containsExactly(80_000L, 80_000L, 40_000L);
+        assertThat(paced).containsExactly(65_536L, 65_536L, 65_536L, 3_392L);
     }
 }

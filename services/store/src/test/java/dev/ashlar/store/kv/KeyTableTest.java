@@ -452,6 +452,33 @@ class KeyTableTest {
         }
     }
 
+    @Test
+    void aCompactBackupOfManyPartsHasTheItemsOfAPlainOne() throws IOException {
+        Random random = new Random(1);
+        for (int i = 0; i < 3_000; i++) {
+            String key = "key-" + random.nextInt(5_000);
+            int bytes = random.nextBoolean() ? random.nextInt(20) : random.nextInt(5_000);
+            if (random.nextBoolean()) {
+                kv.etcd(command().setPut(put(key, bytes)));
+            } else {
+                kv.one(KvFixture.put(key, (i + "v").repeat(bytes / 4), Precondition.NONE, random.nextInt(3) * 5_000L));
+            }
+        }
+        kv.nowMs += 7_000;
+        kv.etcd(command().setPut(put("key-1-large", Limits.VALUE_BYTES_MAX + 1)));
+
+        List<BackupItem> plain = backup(new ShardExport.Form(false, true), new ArrayList<>());
+        List<BackupItem> compact = backup(new ShardExport.Form(true, true), new ArrayList<>());
+
+        compact.sort(Comparator.comparing(BackupItem::isOfKeyspace));
+        assertThat(compact)
+                .hasSizeGreaterThan(3_000)
+                .anyMatch(item -> item.ttlMs() == 3_000)
+                .usingRecursiveComparison()
+                .withEqualsForType(Arrays::equals, byte[].class)
+                .isEqualTo(plain);
+    }
+
     private List<BackupItem> backup(ShardExport.Form form, List<Integer> sizes) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         BackupWriter writer = new BackupWriter(file, new BackupHeader("cluster", 1, "test", 1));
@@ -527,9 +554,10 @@ class KeyTableTest {
         kv.etcd(command().setPut(put("grows", Limits.VALUE_BYTES_MAX + 1).setIgnoreLease(true)));
 
         try (KvView view = kv.shard.reader().view()) {
-            SavedRow row = view.keyspace(0, Optional.empty()).getFirst();
+            KvView.Saved saved = view.keyspace(0, Optional.empty()).getFirst();
             assertThat(view.items(Optional.empty())).isEmpty();
-            assertThat(row.hasKey() && !view.isCopyOfExpiringKey(0, row)).isTrue();
+            assertThat(saved.row().hasKey() && !saved.isCopyOfExpiringKey()).isTrue();
+            assertThat(saved.item()).isEmpty();
         }
     }
 }

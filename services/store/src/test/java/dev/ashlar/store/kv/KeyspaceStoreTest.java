@@ -250,9 +250,9 @@ class KeyspaceStoreTest {
     @Test
     void aRestoreClosesTheKeyspaceAndBringsContentTypesBack() throws IOException {
         apply(team, new KvCommand.Put("a", new byte[1], "text/x-own", Precondition.NONE, 0));
-        List<SavedRow> keys = kv.shard.reader().readKeyspace(team.number(), view -> view.saved(Optional.empty()));
+        List<SavedRow> keys = kv.saved(team.number(), Optional.empty());
         List<SavedRow> end =
-                kv.shard.reader().readKeyspace(team.number(), view -> view.saved(Optional.of(keys.getLast())));
+                kv.saved(team.number(), Optional.of(keys.getLast()));
         KeyspaceRef copy = create("copy", 0);
         Optional<String> once = Optional.of("once");
 

@@ -1,5 +1,6 @@
 package dev.ashlar.store.kv;
 
+import dev.ashlar.etcd.proto.SavedRow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -107,6 +108,13 @@ final class KvFixture implements AutoCloseable {
     /** A step of the migration to data format 4. */
     static KeyspaceCommand.Builder migration(boolean isShared) {
         return KeyspaceCommand.newBuilder().setMigration(Migration.newBuilder().setShared(isShared));
+    }
+
+    /** The next rows that a backup has of a keyspace. */
+    List<SavedRow> saved(int keyspace, Optional<SavedRow> last) throws IOException {
+        try (KvView view = shard.reader().view()) {
+            return view.keyspace(keyspace, last).stream().map(KvView.Saved::row).toList();
+        }
     }
 
     void reopen() throws IOException {

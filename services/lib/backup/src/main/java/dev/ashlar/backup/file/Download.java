@@ -1,5 +1,6 @@
 package dev.ashlar.backup.file;
 
+import java.io.FilterOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -64,12 +65,35 @@ public final class Download {
             throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
             Contents contents = to(
-                    new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES),
+                    new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES),
                     stores,
                     excluded,
                     progress);
             channel.force(true);
             return contents;
+        }
+    }
+
+    /** Syncs a file as it grows. One large sync at the end would delay the Raft log of a store on the same disk. */
+    private static final class SteadySync extends FilterOutputStream {
+        private static final int SYNC_BYTES = 4 << 20;
+
+        private final FileChannel file;
+        private long unsyncedBytes;
+
+        SteadySync(FileChannel file) {
+            super(Channels.newOutputStream(file));
+            this.file = file;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+            unsyncedBytes += length;
+            if (unsyncedBytes >= SYNC_BYTES) {
+                file.force(false);
+                unsyncedBytes = 0;
+            }
         }
     }
 

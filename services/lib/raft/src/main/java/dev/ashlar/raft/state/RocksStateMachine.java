@@ -230,7 +230,7 @@ public abstract class RocksStateMachine implements StateMachine {
 
     /** Scans the rows of a view from {@code low} (inclusive) to {@code high} (exclusive), through the cache. */
     protected final <T> T walk(StateView view, byte[] low, byte[] high, Walk<T> walk) throws IOException {
-        return database.walk(view, low, high, walk);
+        return database.walk(view, low, high, true, walk);
     }
 
     /** Holds an outcome back until the turn is written. If that fails, the origin gets {@code UNKNOWN}. */

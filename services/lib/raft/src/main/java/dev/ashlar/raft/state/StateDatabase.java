@@ -67,6 +67,30 @@ public final class StateDatabase {
         }
     }
 
+    /**
+     * Like {@link #get(StateView, byte[])}, for a reader of all data, whose data blocks must not evict the cache. Without
+     * filling the cache, RocksDB would also read a file's index and filter again for each key. So a lookup that has read
+     * either is repeated with the cache.
+     */
+    public byte[] getCold(StateView view, byte[] key) throws IOException {
+        long stamp = guard.enter();
+        try {
+            live.checkOpen(view);
+            PerfContext counters = countersOfThread();
+            long before = metadataReads(counters);
+            byte[] value = live.opened().get(view.scanOptions(), key);
+            return metadataReads(counters) == before ? value : live.opened().get(view.keyOptions(), key);
+        } catch (RocksDBException e) {
+            throw live.fault("read", e);
+        } finally {
+            guard.exit(stamp);
+        }
+    }
+
+    private static long metadataReads(PerfContext counters) {
+        return counters.getIndexBlockReadCount() + counters.getFilterBlockReadCount();
+    }
+
     /** Like {@link #getBeginning(byte[], byte[])}, in a view. */
     int getBeginning(StateView view, byte[] key, byte[] into) throws IOException {
         long stamp = guard.enter();
@@ -140,10 +164,15 @@ public final class StateDatabase {
 
     /** Counter of the tombstones that this thread skips from now on. Only a walk may call this. */
     public LongSupplier countTombstones() throws IOException {
-        live.opened().setPerfLevel(PerfLevel.ENABLE_COUNT);
-        PerfContext counters = live.opened().getPerfContext();
+        PerfContext counters = countersOfThread();
         long before = counters.getInternalDeleteSkippedCount();
         return () -> counters.getInternalDeleteSkippedCount() - before;
+    }
+
+    /** RocksDB's counters of this thread's reads. The caller must be inside the guard. */
+    private PerfContext countersOfThread() throws IOException {
+        live.opened().setPerfLevel(PerfLevel.ENABLE_COUNT);
+        return live.opened().getPerfContext();
     }
 
     /** A number that each write raises. A database that replaces this one has other numbers. */
@@ -198,11 +227,12 @@ public final class StateDatabase {
         });
     }
 
-    /** Like {@link #walk(byte[], byte[], boolean, RocksStateMachine.Walk)} with the cache, in a view. */
-    public <T> T walk(StateView view, byte[] low, byte[] high, RocksStateMachine.Walk<T> walk) throws IOException {
+    /** Like {@link #walk(byte[], byte[], boolean, RocksStateMachine.Walk)}, in a view. */
+    public <T> T walk(StateView view, byte[] low, byte[] high, boolean cached, RocksStateMachine.Walk<T> walk)
+            throws IOException {
         return walkLong(() -> {
             live.checkOpen(view);
-            return walkRange(low, high, options -> options.setSnapshot(view.snapshot()), walk);
+            return walkRange(low, high, options -> options.setSnapshot(view.snapshot()).setFillCache(cached), walk);
         });
     }
 

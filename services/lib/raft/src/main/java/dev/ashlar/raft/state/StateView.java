@@ -7,8 +7,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.Snapshot;
 
 /**
- * Consistent view of a state, for scans that take long or run in parts. One thread at a time. The view ends when it is
- * closed, and when the state is closed or replaced by a snapshot; later scans fail.
+ * Consistent view of a state, for scans that take long or run in parts. Threads may read it together, but not during
+ * {@link #close}. The view ends when it is closed,
+ * and when the state is closed or replaced by a snapshot; later scans fail.
  */
 public final class StateView implements AutoCloseable {
     private final RocksDB db;

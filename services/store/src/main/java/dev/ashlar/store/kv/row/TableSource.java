@@ -102,6 +102,11 @@ public final class TableSource implements KeySource {
     }
 
     private StoredKey stored(byte[] name, KeyVersion version) {
+        return stored(name, version, () -> value(version).toByteArray());
+    }
+
+    /** The key of a version, for a caller that has its value. */
+    public StoredKey stored(byte[] name, KeyVersion version, StoredKey.Value value) {
 
         return new StoredKey(
                 name,
@@ -112,7 +117,7 @@ public final class TableSource implements KeySource {
                         ? StoredKey.UNKNOWN
                         : version.getValueBytes(),
                 version.getBytes(),
-                () -> value(version).toByteArray());
+                value);
     }
 
     public ItemMeta meta(KeyVersion version) {
