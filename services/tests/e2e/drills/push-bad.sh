@@ -25,7 +25,7 @@ spec:
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $client_namespace}}
 Y
 echo '          ports: [{containerPort: 8080, protocol: TCP, name: renamed}]' >> "$(deployed)/gitops/$stated/store/version.yaml"
-next_version
+new=$built_version-late-$(date +%s) # the registry keeps the tags of earlier runs
 set_version store "$new"
 load_start unpullable
 push_revision "Store $new, before its image is pushed"
