@@ -21,19 +21,25 @@ read_rollout() {
   fi
 }
 
+# Such as `store:1.2.0 store:1.1.0`. The annotation outlives a switch to another environment.
+completed_images() {
+  kube -n "$namespace" get statefulset store --request-timeout=10s -o 'jsonpath={.metadata.annotations.status\.ashlar\.dev/completed}'
+}
+
 # Once Argo CD has applied our commit: whether its rollout is complete. Otherwise sets `trouble`, and `given_up` if waiting
 # will not help.
 rollout_complete() {
+  local skip="If this commit is the fix, raise ashlar.dev/rollout-skip in $overlay/automatic.yaml, commit and push"
   read_rollout
   [ "$rollout_phase" != complete ] || return 0
   trouble="the rollout is $rollout_text"
   case $rollout_phase:$rollout_step in
     'rejected:taking back') ;;
     'progressing:waiting to start')
-      [[ $rollout_text != *store-* ]] || trouble+='. If this commit is the fix, raise ashlar.dev/rollout-skip'
+      [[ $rollout_text != *store-* ]] || trouble+=". $skip"
       ;;
     rejected:*) given_up="Git still has this revision: push a fix, or run $make rollback or git revert" ;;
-    held:*) given_up='It continues when the cause is gone: see docs/operations/automatic.md' ;;
+    held:*) given_up="It continues when the cause is gone (docs/operations/automatic.md). $skip" ;;
   esac
   return 1
 }

@@ -9,39 +9,47 @@ HISTORY_MAX=200 # commits that change the version, the partition or the paramete
 #   set_in            the commit that set it
 #   previous_commit   the last commit with the version to which a rollback returns, or `none`
 #   skipped           the images between that version and the current one
+#   unproven          1 if `automatic` has no record of a skipped image, and none of the chosen one. The record may be lost
 read_versions() {
-  local found
+  local found completed
+  completed=$(completed_images) || completed=${force:+any}
   found=$(version_history | LC_ALL=C awk '
-    { commit[NR] = $1; image[NR] = $2; partition[NR] = $3; step[NR] = $4 }
+    { commit[NR] = $1; image[NR] = $2; partition[NR] = $3; record[NR] = $4; step[NR] = $5 }
     END {
       set_by = "hand"; set_in = previous_commit = "none"
       for (i = NR; i >= 1; i--) {
         if (image[i] != image[i + 1]) change(image[i + 1], image[i], i)
-        if (partition[i] == 0) on_all_pods = 1
+        if (partition[i] == 0 && record[i] != "missing") on_all_pods = 1
       }
       if (previous == image[1]) previous_commit = "none"
       # A canary returns to the version that the pods below its partition still run.
-      if (set_by == "release" && !on_all_pods && replaced != "") { previous_commit = replaced; skipped = "" }
-      print set_by, set_in, previous_commit, skipped
+      if (set_by == "release" && !on_all_pods && replaced != "" && record[1] != "missing") {
+        previous_commit = replaced; skipped = ""; unproven = 0
+      }
+      print set_by, set_in, previous_commit, unproven + 0, skipped
     }
-    function change(old, new, i,    later) {
-      set_in = commit[i]; replaced = commit[i + 1]
+    function change(old, new, i,    later, unrecorded) {
+      set_in = commit[i]; replaced = commit[i + 1]; unrecorded = record[i + 1] == "missing"
       set_by = step[i] != "" ? step[i] : !good[new] ? "hand" : new == previous ? "revert" : "downgrade"
       if (set_by != "hand") delete rolled_back[new]
       if (set_by != "hand" && set_by != "release") {
         rolled_back[old] = 1
         good[old] = 0
         for (later in good) if (good[later] < good[new]) good[later] = 0
-      } else if (old != "" && (set_by == "release" || on_all_pods) && !(old in rolled_back)) {
+      } else if (old != "" && ((set_by == "release" && !unrecorded) || on_all_pods) && !(old in rolled_back)) {
         # `good` has the line at which a version was replaced, so later versions have lower numbers.
         good[old] = i; previous = old; previous_commit = commit[i + 1]; skipped = ""
-      } else skipped = skipped " " old
+        previous_record = record[i + 1]; unproven = 0
+      } else {
+        skipped = skipped " " old
+        if (unrecorded && previous_record != "completed") unproven = 1
+      }
       on_all_pods = 0
     }') || die "cannot read the history of $version_file, since git or awk has failed; nothing was changed"
-  read -r set_by set_in previous_commit skipped <<< "$found"
+  read -r set_by set_in previous_commit unproven skipped <<< "$found"
 }
 
-# Lines `COMMIT IMAGE PARTITION [STEP]`, the newest first.
+# Lines `COMMIT IMAGE PARTITION RECORD [STEP]`, the newest first.
 version_history() {
   local parameters=$tree/parameters/parameters.yaml example=https://git.example/you/ashlar.git
   local commits commit reference at step repository
@@ -55,8 +63,19 @@ version_history() {
     at=${rollout_file:+$(value_at "$commit" "$rollout_file" partition "$NUMBER")}
     # For a merge, this finds the message of the merged commit.
     step=$(git log -1 --format=%B "$commit" -- "$version_file" | sed -En "s/^Rollout: $service (release|rollback).*/\1/p") || return
-    echo "$commit $reference ${at:-0} ${step##*$'\n'}"
+    echo "$commit $reference ${at:-0} $(record_of "$commit" "$reference") ${step##*$'\n'}"
   done
+}
+
+# Whether the coordinator has recorded a complete rollout: completed, missing, or unneeded outside of `automatic`.
+record_of() { # COMMIT IMAGE
+  if [[ $completed == any || " $completed " == *" ${2##*/}"[\ @]* ]]; then
+    echo completed
+  elif [ -n "$(value_at "$1" "$tree/overlays/current/$service/kustomization.yaml" - '/automatic/store/?$')" ]; then
+    echo missing
+  else
+    echo unneeded
+  fi
 }
 
 # The commits that changed these files on the branch that Argo CD follows, the newest first. A merged pull request is

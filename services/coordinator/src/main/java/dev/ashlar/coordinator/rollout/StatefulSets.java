@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,6 +28,11 @@ import dev.ashlar.node.kubernetes.KubernetesApi;
 final class StatefulSets implements AutoCloseable {
     private static final String MANAGER = "ashlar-rollout";
     private static final String STOPPED_GATE = "ashlar.dev/stopped";
+
+    /** The images whose rollout completed, the newest first. {@code make rollback} needs them: git has no verdicts. */
+    private static final String COMPLETED = RolloutStatus.PREFIX + "completed";
+
+    private static final int COMPLETED_MAX = 10;
 
     /** The object has changed since it was read. */
     static final class Conflict extends IOException {
@@ -85,9 +91,7 @@ final class StatefulSets implements AutoCloseable {
 
     static StoreSet parse(JsonNode set, List<Pod> pods, String obstacle) {
         String update = set.at("/status/updateRevision").asText();
-        String tag = ReportedVersion.tag(entry(set.at("/spec/template/spec/containers"), "name", "store")
-                .path("image")
-                .asText());
+        String tag = ReportedVersion.tag(image(set));
         return new StoreSet(
                 set.at("/status/currentRevision").asText(),
                 update,
@@ -96,6 +100,18 @@ final class StatefulSets implements AutoCloseable {
                 annotations(set),
                 pods,
                 obstacle);
+    }
+
+    private static String image(JsonNode set) {
+        return entry(set.at("/spec/template/spec/containers"), "name", "store")
+                .path("image")
+                .asText();
+    }
+
+    private static String completedWithTemplate(JsonNode set) {
+        String withoutPath = image(set).replaceFirst(".*/", "");
+        String images = withoutPath + " " + annotations(set).getOrDefault(COMPLETED, "");
+        return Stream.of(images.split(" ")).distinct().limit(COMPLETED_MAX).collect(Collectors.joining(" "));
     }
 
     private static Pod pod(int ordinal, JsonNode pod) {
@@ -133,6 +149,9 @@ final class StatefulSets implements AutoCloseable {
         ObjectNode annotations = patch.withObject("/metadata/annotations");
         plan.status().annotations().forEach(annotations::put);
         annotations.put(RolloutStatus.PREFIX + "figures", figures);
+        if (plan.status().phase() == RolloutStatus.Phase.COMPLETE) {
+            annotations.put(COMPLETED, completedWithTemplate(set));
+        }
         patch.withObject("/spec/updateStrategy/rollingUpdate").put("partition", plan.partition());
         JsonNode written = patch(set, patch);
         try {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.node.kubernetes.KubernetesApi;
 
@@ -60,6 +63,26 @@ class StatefulSetsTest {
 
         assertThat(requests.get(0)).contains("\"resourceVersion\":\"7\"", "\"partition\":2");
         assertThat(requests.get(1)).contains("\"resourceVersion\":\"8\"", "\"managedFields\":[{\"manager\":\"helm\"}]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "complete,    '',                  store:2",
+        "complete,    store:3 store:2,     store:2 store:3",
+        "complete,    a b c d e f g h i j, store:2 a b c d e f g h i",
+        "progressing, store:1,             ''",
+        "rejected,    store:1,             ''"
+    })
+    void onlyACompleteRolloutRecordsItsImage(String phase, String before, String patched) throws Exception {
+        String set = """
+                {"metadata": {"resourceVersion": "7", "annotations": {"status.ashlar.dev/completed": "%s"}},
+                 "spec": {"template": {"spec": {"containers": [{"name": "store", "image": "r:1/ashlar/store:2"}]}}}}""";
+        Plan resting = Plan.resting(RolloutStatus.of(Map.of("status.ashlar.dev/phase", phase)));
+
+        sets.write(json.readTree(set.formatted(before)), resting, "");
+
+        JsonNode patch = json.readTree(requests.getFirst().split(" ", 3)[2]);
+        assertThat(patch.findPath("status.ashlar.dev/completed").asText()).isEqualTo(patched);
     }
 
     @Test

@@ -31,6 +31,20 @@ class AutomaticTest {
         user = Installation.create(directory);
     }
 
+    /** Regression: the README measured native images, while the guide installed JVM images without a canary. */
+    @Test
+    void installGuideLeadsToNativeImagesAndAutomatic() throws Exception {
+        assertThat(Programs.ROOT.resolve("docs/operations/install.md"))
+                .content()
+                .containsSubsequence("make images NATIVE=1", "make switch TO=automatic WAIT=0", "-k gitops/bootstrap");
+
+        user.run("bin/first-version 0.4.0");
+        user.push();
+        user.run("KUBECTL=true FORCE=0 WAIT=0 bin/rollout switch automatic");
+
+        assertThat(user.running("gitops/overlays/current/store")).isEqualTo("0.4.0 x3 partition 1000000");
+    }
+
     @Test
     void switchNeedsNewCoordinatorsAndDataFormat4() throws Exception {
         String command = CLUSTER + "PAGE='%s' bin/rollout switch automatic";
@@ -59,6 +73,18 @@ class AutomaticTest {
         assertThat(user.refused(command.formatted("a|2 b|2 b|0|0|0|0|held|x||no metrics")))
                 .contains("no metrics");
         assertThat(user.refused("WAIT=1 bin/rollout release 2.0.0")).contains("verdict is unknown");
+    }
+
+    @Test
+    void rollbackInASickClusterIsJudgedAndSaysHowToSkipThat() throws Exception {
+        String settings = "gitops/environments/automatic/store/automatic.yaml";
+        user.run("bin/rollout switch automatic && bin/rollout release 2.0.0 && bin/rollout rollback");
+        String command = CLUSTER + "WAIT=1 SET='a|2 b|2 b|0|0|0|0|%s||store-1 is not ready' bin/rollout rollback";
+
+        assertThat(user.file(settings)).content().contains("rollout-skip: '0'");
+        assertThat(user.refused(command.formatted("progressing|waiting to start")))
+                .contains("rollout-skip in " + settings);
+        assertThat(user.refused(command.formatted("held|repeating the soak"))).contains("rollout-skip in " + settings);
     }
 
     @Test

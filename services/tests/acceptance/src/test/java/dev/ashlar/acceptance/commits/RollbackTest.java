@@ -120,8 +120,40 @@ class RollbackTest {
         assertThat(user.refused(ROLLBACK)).contains("no release of store", "git revert");
     }
 
+    @Test
+    void skipsTagsWhoseAutomaticRolloutNeverCompleted() throws Exception {
+        user.run("bin/rollout switch automatic");
+        push("1.0", "1", "superseded");
+        user.run("bin/rollout release worse");
+        assertThat(rollsBackTo("1.0", completed("store:1.0"))).contains("skipping ashlar/store:1 ");
+
+        push("bad", "2.0");
+        user.run("bin/rollout switch rolling");
+        rollsBackTo("1.0", completed("store:2.0 store:1.0@sha256:0a"));
+    }
+
+    @Test
+    void doesNotGuessWhichAutomaticRolloutsCompleted() throws Exception {
+        push("1.0");
+        user.run("bin/rollout switch automatic");
+        push("2.0", "3.0");
+
+        assertThat(user.refused("FORCE=0 " + ROLLBACK)).contains("cannot tell", "store:2.0");
+        assertThat(user.refused(completed("store:3.0") + ROLLBACK)).contains("cannot tell", "store:2.0");
+        rollsBackTo("2.0", "FORCE=1 ");
+    }
+
+    /** The start of a command line whose kubectl reports these images as completed. */
+    private static String completed(String images) {
+        return "cluster() { echo %s; }; export -f cluster; KUBECTL=cluster FORCE=0 ".formatted(images);
+    }
+
     private String rollsBackTo(String tag) throws Exception {
-        String said = user.run(ROLLBACK);
+        return rollsBackTo(tag, "");
+    }
+
+    private String rollsBackTo(String tag, String prefix) throws Exception {
+        String said = user.run(prefix + ROLLBACK);
         assertThat(user.git("show", "origin/main:" + VERSION)).endsWith("ashlar/store:" + tag);
         assertThat(user.git("show", "origin/main:gitops/environments/partitioned/store/rollout.yaml"))
                 .contains("partition: 0");

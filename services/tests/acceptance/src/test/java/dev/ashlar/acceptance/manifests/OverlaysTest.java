@@ -67,6 +67,20 @@ class OverlaysTest {
         assertThat(variables(set)).containsEntry("ASHLAR_EXPECT", "5");
     }
 
+    /** Regression: users edited these folders, which have no effect on a new installation. */
+    @ParameterizedTest
+    @ValueSource(strings = {"partitioned", "recovery"})
+    void legacyFilesNameTheFileToEditInstead(String overlay) throws Exception {
+        try (Stream<Path> files = Files.walk(ROOT.resolve("gitops/overlays").resolve(overlay))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".yaml"))).isNotEmpty().allSatisfy(file -> {
+                String first = Files.readAllLines(file).getFirst();
+                assertThat(first).startsWith("# Legacy: edit ");
+                assertThat(ROOT.resolve(first.replaceAll("# Legacy: edit |,.*", "")))
+                        .isRegularFile();
+            });
+        }
+    }
+
     /** New installations require tokens; one word in the overlay changes that. */
     @ParameterizedTest
     @CsvSource({"auth, on", "open, off"})
