@@ -94,6 +94,12 @@ def process_stat(pid: int) -> list[str]:
     return Path(f"/proc/{pid}/stat").read_text().rsplit(")", 1)[1].split()
 
 
+def memory_mib(pid: int, field: str) -> float:
+    """A size in /proc/PID/status."""
+    fields = dict(line.split(":", 1) for line in Path(f"/proc/{pid}/status").read_text().splitlines())
+    return int(fields[field].split()[0]) / 1024
+
+
 class Cluster(ABC):
     """Servers of etcd's API, numbered from 0. Their data is in `folder/data`, and their logs are below `folder`."""
 
