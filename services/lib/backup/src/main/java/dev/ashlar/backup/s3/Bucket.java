@@ -41,13 +41,13 @@ public final class Bucket implements AutoCloseable {
     private final S3Client s3;
     private final S3Location location;
     private final Retries retries;
-    private final int partBytes;
+    private final PartSizes partSizes;
 
-    private Bucket(S3Client s3, S3Location location, Retries retries, int partBytes) {
+    private Bucket(S3Client s3, S3Location location, Retries retries, PartSizes partSizes) {
         this.s3 = s3;
         this.location = location;
         this.retries = retries;
-        this.partBytes = partBytes;
+        this.partSizes = partSizes;
     }
 
     /** Opens the folder of a location. Sends no request. */
@@ -60,8 +60,9 @@ public final class Bucket implements AutoCloseable {
         try {
             AwsSettings settings = new AwsSettings(environment);
             Retries retries = new Retries(settings.attempts().orElse(ATTEMPTS), firstPause);
-            int partBytes = Upload.partBytes(settings);
-            return new Bucket(S3Clients.of(location, settings, stall, retries), location, retries, partBytes);
+            Optional<String> partMib = settings.variable(PartSizes.VARIABLE);
+            PartSizes partSizes = partMib.isPresent() ? PartSizes.parse(partMib.get()) : PartSizes.DEFAULT;
+            return new Bucket(S3Clients.of(location, settings, stall, retries), location, retries, partSizes);
         } catch (SdkException | IllegalArgumentException | IllegalStateException wrong) {
             throw new IOException("the settings of S3 cannot be used: " + wrong.getMessage(), wrong);
         }
@@ -127,17 +128,17 @@ public final class Bucket implements AutoCloseable {
 
     /** Begins a new object, which exists only after {@link Upload#complete}. */
     public Upload upload(String name) throws IOException {
-        return upload(name, partBytes);
+        return upload(name, partSizes);
     }
 
-    private Upload upload(String name, int bytesOfPart) throws IOException {
-        return new Upload(s3, location.bucket(), location.folder() + name, address(name), bytesOfPart);
+    private Upload upload(String name, PartSizes sizes) throws IOException {
+        return new Upload(s3, location.bucket(), location.folder() + name, address(name), sizes);
     }
 
     /** Copies a file into the folder, under its own name. */
     public void put(Path file) throws IOException {
-        int bytesOfPart = Math.max(partBytes, Math.toIntExact(Math.ceilDiv(Files.size(file), Upload.PARTS_MAX)));
-        try (Upload upload = upload(file.getFileName().toString(), bytesOfPart)) {
+        PartSizes sizes = partSizes.forLength(Files.size(file));
+        try (Upload upload = upload(file.getFileName().toString(), sizes)) {
             Files.copy(file, upload);
             upload.complete();
         }

@@ -21,20 +21,6 @@ import software.amazon.awssdk.utils.Md5Utils;
  * SIGTERM: S3 would store and bill the parts forever. Memory: one part. Only {@link #close} is thread-safe.
  */
 public final class Upload extends OutputStream {
-    /** The limit of Amazon's S3. */
-    static final int PARTS_MAX = 10_000;
-
-    /** Cloudflare R2 requires parts of one size. Scaleway allows 1,000 parts, which hold 15.6 GiB. */
-    private static final String PART_MIB = "16";
-
-    /** A stream of unknown length gets larger parts from here on, so that {@link #PARTS_MAX} parts hold 437 GiB. */
-    private static final int PARTS_OF_ONE_SIZE = 4_000;
-
-    private static final int LATE_PART_BYTES = 64 << 20;
-    private static final String PART_VARIABLE = "ASHLAR_S3_PART_MIB";
-    private static final int PART_MIB_MIN = 5;
-    private static final int PART_MIB_MAX = 1_024;
-
     /** Metadata that tells the object of this upload from an earlier one with the same key. */
     private static final String MARKER = "ashlar-upload";
 
@@ -51,6 +37,7 @@ public final class Upload extends OutputStream {
     private final String key;
     private final String address;
     private final String id;
+    private final PartSizes sizes;
     private final List<CompletedPart> parts = new ArrayList<>();
     private final Thread atExit = new Thread(this::abortAtExit, "abort-upload");
     private final String marker = UUID.randomUUID().toString();
@@ -58,12 +45,13 @@ public final class Upload extends OutputStream {
     private int filled;
     private volatile boolean ended;
 
-    Upload(S3Client s3, String bucket, String key, String address, int partBytes) throws IOException {
+    Upload(S3Client s3, String bucket, String key, String address, PartSizes sizes) throws IOException {
         this.s3 = s3;
         this.bucket = bucket;
         this.key = key;
         this.address = address;
-        this.part = new byte[partBytes];
+        this.sizes = sizes;
+        this.part = new byte[sizes.bytesOf(1)];
         try {
             this.id = s3.createMultipartUpload(request -> request.bucket(bucket)
                             .key(key)
@@ -74,16 +62,6 @@ public final class Upload extends OutputStream {
             throw Bucket.failure(address, failed);
         }
         Runtime.getRuntime().addShutdownHook(atExit);
-    }
-
-    static int partBytes(AwsSettings settings) throws IOException {
-        String text = settings.variable(PART_VARIABLE).orElse(PART_MIB);
-        int mib = text.matches("\\d{1,4}") ? Integer.parseInt(text) : 0;
-        if (mib < PART_MIB_MIN || mib > PART_MIB_MAX) {
-            throw new IOException(
-                    PART_VARIABLE + " must be from " + PART_MIB_MIN + " to " + PART_MIB_MAX + ": " + text);
-        }
-        return mib << 20;
     }
 
     @Override
@@ -148,12 +126,12 @@ public final class Upload extends OutputStream {
             throw Bucket.failure(
                     number == 1
                             ? address
-                            : address + ", part " + number + " with " + PART_VARIABLE + "=" + (part.length >> 20),
+                            : address + ", part " + number + " of " + (part.length >> 20) + " MiB (see " + PartSizes.VARIABLE + ")",
                     failed);
         }
         filled = 0;
-        if (number == PARTS_OF_ONE_SIZE && part.length < LATE_PART_BYTES) {
-            part = new byte[LATE_PART_BYTES];
+        if (sizes.bytesOf(number + 1) != part.length) {
+            part = new byte[sizes.bytesOf(number + 1)];
         }
     }
 

@@ -1,5 +1,13 @@
 package dev.ashlar.backup.s3;
 
+import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.UploadPartResponse;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.core.sync.RequestBody;
+import java.lang.reflect.Proxy;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Random;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,6 +49,61 @@ class UploadTest {
                 process.destroyForcibly();
             }
         }
+    }
+
+    /** Release 0.3.0 sent 1,000 parts each of 8, 16 and so on up to 80 MiB. */
+    private static final int LARGEST_RELEASED_MIB = 440_000;
+
+    @Test
+    void streamsUpTo31GibibytesHaveEqualParts() throws IOException {
+        assertThat(partsInMib(PartSizes.DEFAULT, 10 << 10)).hasSize(640).containsOnly(16);
+        assertThat(partsInMib(PartSizes.DEFAULT, 31 << 10)).containsOnly(16);
+    }
+
+    @Test
+    void theLargestUploadOfTheLastReleaseFitsWithoutLargerParts() throws IOException {
+        List<Integer> parts = partsInMib(PartSizes.DEFAULT, LARGEST_RELEASED_MIB);
+
+        assertThat(parts.size()).isLessThanOrEqualTo(10_000);
+        for (int i = 1_000; i < parts.size(); i++) {
+            assertThat(parts.get(i)).isLessThanOrEqualTo(8 * (i / 1_000 + 1));
+        }
+    }
+
+    @Test
+    void aKnownLengthOrASetSizeGivesEqualPartsToTheEnd() throws IOException {
+        for (PartSizes sizes :
+                List.of(PartSizes.DEFAULT.forLength((long) LARGEST_RELEASED_MIB << 20), PartSizes.parse("44"))) {
+            assertThat(partsInMib(sizes, LARGEST_RELEASED_MIB)).hasSize(10_000).containsOnly(44);
+        }
+    }
+
+    /** Uploads one byte for each mebibyte, and checks that all arrive. */
+    private static List<Integer> partsInMib(PartSizes sizes, int mib) throws IOException {
+        byte[] content = new byte[mib];
+        new Random(1).nextBytes(content);
+        List<Integer> parts = new ArrayList<>();
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
+        S3Client s3 = (S3Client) Proxy.newProxyInstance(
+                S3Client.class.getClassLoader(),
+                new Class<?>[] {S3Client.class},
+                (_, method, arguments) -> switch (method.getName()) {
+                    case "createMultipartUpload" ->
+                        CreateMultipartUploadResponse.builder().build();
+                    case "uploadPart" -> {
+                        RequestBody body = (RequestBody) arguments[1];
+                        parts.add((int) body.contentStreamProvider().newStream().transferTo(received));
+                        yield UploadPartResponse.builder().build();
+                    }
+                    default -> null;
+                });
+        PartSizes scaled = new PartSizes(sizes.firstBytes() >> 20, sizes.stepBytes() >> 20);
+        try (Upload upload = new Upload(s3, "bucket", "key", "address", scaled)) {
+            upload.write(content);
+            upload.complete();
+        }
+        assertThat(received.toByteArray()).isEqualTo(content);
+        return parts;
     }
 
     /** A process that uploads its standard input. */
