@@ -13,7 +13,7 @@ import dev.ashlar.client.http.Connection;
 
 /** The archiver's process: a {@link Poller}, a {@link Shipper} and {@link Maintenance}, each on a thread of its own. */
 public final class Archiver {
-    /** Marks that are requested at the same time. The JDK keeps five idle connections to a store. */
+    /** Marks that are requested at the same time. */
     private static final int REQUESTS = 4;
 
     /** Together within the grace period of a pod. */

@@ -1,9 +1,14 @@
 package dev.ashlar.backup.archiver;
 
+import dev.ashlar.client.route.LeaderMap;
+import dev.ashlar.client.http.Failures;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.ApiClient;
+import java.util.stream.Stream;
+import java.net.http.HttpResponse;
+import java.io.InterruptedIOException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.Proxy;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -17,9 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
 
 import dev.ashlar.backup.archive.Cut;
 import dev.ashlar.backup.archive.EntryRun;
@@ -31,10 +33,11 @@ import dev.ashlar.common.cluster.ArchiveWarning;
 
 /**
  * Reads a cluster by the routes below {@code /v1/archive}. Requests go directly to the replicas of a shard, first to the
- * one that gave the last mark. It uses {@link HttpURLConnection}, whose timeout also covers the body of a response.
+ * one that gave the last mark. Each replica is asked once: a retry would make the mark late, and
+ * only the refusals of all replicas prove that entries are gone.
  */
 final class StoreClient implements Source {
-    private static final int CONNECT_MS = 1_000;
+    private static final int STATUS_MS = 2_000;
 
     /** A later mark would recover no target. */
     private static final int MARK_MS = (int) Cut.PRECISION_MS;
@@ -51,7 +54,7 @@ final class StoreClient implements Source {
     private static final int GONE = 410;
 
     private final Connection connection;
-    private final Optional<SSLSocketFactory> sockets;
+    private final ApiClient http;
     private final Map<Integer, URI> leaders = new ConcurrentHashMap<>();
     private final Map<URI, Long> silentSinceNanos = new ConcurrentHashMap<>();
     private volatile Map<Integer, List<URI>> replicas = Map.of();
@@ -79,38 +82,27 @@ final class StoreClient implements Source {
 
     StoreClient(Connection connection) {
         this.connection = connection;
-        this.sockets = connection.trust().map(SSLContext::getSocketFactory);
+        this.http = ApiClient.impatient(connection);
     }
 
     @Override
     public Cluster discover() throws IOException {
         JsonValue view = JsonValue.parse(
-                first(connection.endpoints(), store -> get(store, "/v1/cluster", CONNECT_MS), new ArrayList<>()));
-        Map<String, URI> stores = new HashMap<>();
-        for (JsonValue store : view.path("stores")) {
-            stores.put(
-                    store.path("name").asText() + "." + store.path("disk_id").asText(),
-                    URI.create(connection.endpoints().getFirst().getScheme() + "://"
-                            + store.path("http_address").asText()));
-        }
+                first(connection.endpoints(), store -> get(store, "/v1/cluster", STATUS_MS), new ArrayList<>()));
+        LeaderMap map = LeaderMap.parse(view);
+        List<URI> stores = map.urls(connection);
         Map<Integer, List<URI>> found = new HashMap<>();
-        for (JsonValue shard : view.path("shards")) {
-            List<URI> voters = new ArrayList<>();
-            for (JsonValue replica : shard.path("replicas")) {
-                URI store = stores.get(replica.path("store").asText());
-                if (store != null && replica.path("kind").asText().equals("voter") && !voters.contains(store)) {
-                    voters.add(store);
-                }
-            }
-            found.put(shard.path("shard").asInt(), voters);
-        }
+        map.voters(view)
+                .forEach((shard, voters) ->
+                        found.put(shard, voters.stream().map(stores::get).distinct().toList()));
+        int shards = map.leaderOfShard().size();
         String id = view.path("cluster_id").asText();
-        if (found.isEmpty() || !id.matches("[\\w-]{1,64}")) {
+        if (shards == 0 || !id.matches("[\\w-]{1,64}")) {
             throw new IOException("the cluster has no shards yet");
         }
         replicas = found;
-        silentSinceNanos.keySet().retainAll(stores.values());
-        return new Cluster(id, found.size());
+        silentSinceNanos.keySet().retainAll(stores);
+        return new Cluster(id, shards);
     }
 
     @Override
@@ -149,7 +141,7 @@ final class StoreClient implements Source {
         String path = path(clusterId, shard, "checkpoints");
         return first(
                 candidates(shard),
-                store -> send("GET", store, path, Map.of(), CHECKPOINT_MS).getInputStream(),
+                store -> send(store, Call.get(path), CHECKPOINT_MS).body(),
                 new ArrayList<>());
     }
 
@@ -166,15 +158,18 @@ final class StoreClient implements Source {
         for (URI store : candidates(0)) {
             try {
                 long sentMs = System.currentTimeMillis();
-                HttpURLConnection response = send("PUT", store, path, headers, CONNECT_MS);
-                response.getInputStream().close();
-                long storeMs = response.getHeaderFieldLong(ArchiveWarning.CLOCK_HEADER, 0);
+                HttpResponse<InputStream> response =
+                        send(store, new Call("PUT", path, headers, Optional.empty()), STATUS_MS);
+                var unused = bytes(response);
+                long storeMs = response.headers()
+                        .firstValueAsLong(ArchiveWarning.CLOCK_HEADER)
+                        .orElse(0);
                 if (storeMs > 0) {
                     // The store has read its clock at some time during the request, so a slow response is no skew.
                     long ownMs = Math.max(sentMs, Math.min(storeMs, System.currentTimeMillis()));
                     ahead.add(Duration.ofMillis(ownMs - storeMs));
                 }
-            } catch (IOException failed) {
+            } catch (IOException | NumberFormatException failed) {
                 // The next report follows in seconds, and the polls log what is wrong with the stores.
             }
         }
@@ -215,10 +210,7 @@ final class StoreClient implements Source {
                 silentSinceNanos.remove(store);
                 left.sort(Comparator.comparing(other -> !other.getAuthority().equals(refusal.leader)));
             } catch (IOException silent) {
-                boolean mayUseTls = store.getScheme().equals("http")
-                        && String.valueOf(silent.getMessage()).matches(".*(end of file|reset).*");
-                failures.add(new IOException(
-                        store + ": " + silent + (mayUseTls ? " (with TLS, use https://)" : ""), silent));
+                failures.add(new IOException(store + ": " + Failures.reason(silent), silent));
                 silentSinceNanos.put(store, System.nanoTime());
             }
         }
@@ -232,47 +224,41 @@ final class StoreClient implements Source {
 
     private static boolean isDenied(IOException failure) {
         return failure instanceof Refusal refusal
-                ? refusal.status == HttpURLConnection.HTTP_UNAUTHORIZED
-                        || refusal.status == HttpURLConnection.HTTP_FORBIDDEN
-                : failure.getCause() != null && failure.getCause().getCause() instanceof CertificateException;
+                ? refusal.status == 401
+                        || refusal.status == 403
+                : Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .anyMatch(CertificateException.class::isInstance);
     }
 
     private byte[] get(URI store, String path, int timeoutMs) throws IOException {
-        try (InputStream body = send("GET", store, path, Map.of(), timeoutMs).getInputStream()) {
+        return bytes(send(store, Call.get(path), timeoutMs));
+    }
+
+    private static byte[] bytes(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
             return body.readNBytes(BODY_BYTES_MAX);
         }
     }
 
-    private HttpURLConnection send(String method, URI store, String path, Map<String, String> headers, int timeoutMs)
-            throws IOException {
-        HttpURLConnection http =
-                (HttpURLConnection) URI.create(store + path).toURL().openConnection(Proxy.NO_PROXY);
-        if (http instanceof HttpsURLConnection https) {
-            sockets.ifPresent(https::setSSLSocketFactory);
+    private HttpResponse<InputStream> send(URI store, Call call, int timeoutMs) throws IOException {
+        try {
+            HttpResponse<InputStream> response = http.open(store, call, Duration.ofMillis(timeoutMs));
+            if (response.statusCode() == 200) {
+                return response;
+            }
+            throw new Refusal(
+                    store + ": status " + response.statusCode() + detail(response),
+                    response.statusCode(),
+                    response.headers().firstValue("Ashlar-Leader").orElse(""));
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the archiver is stopping");
         }
-        http.setRequestMethod(method);
-        http.setInstanceFollowRedirects(false);
-        http.setConnectTimeout(CONNECT_MS);
-        http.setReadTimeout(timeoutMs);
-        connection.token().ifPresent(token -> http.setRequestProperty("Authorization", "Bearer " + token));
-        headers.forEach(http::setRequestProperty);
-        http.connect();
-        int status = http.getResponseCode();
-        if (status == HttpURLConnection.HTTP_OK) {
-            return http;
-        }
-        throw new Refusal(
-                store + ": status " + status + detail(http),
-                status,
-                String.valueOf(http.getHeaderField("Ashlar-Leader")));
     }
 
-    private static String detail(HttpURLConnection http) {
-        try (InputStream body = Objects.requireNonNullElseGet(http.getErrorStream(), InputStream::nullInputStream)) {
-            return ", "
-                    + JsonValue.parse(body.readNBytes(BODY_BYTES_MAX))
-                            .path("detail")
-                            .asText();
+    private static String detail(HttpResponse<InputStream> response) {
+        try {
+            return ", " + JsonValue.parse(bytes(response)).path("detail").asText();
         } catch (IOException notJson) {
             return "";
         }

@@ -1,5 +1,8 @@
 package dev.ashlar.backup.archiver;
 
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.Random;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -122,6 +125,52 @@ class StoreClientTest {
         statuses.putAll(Map.of(0, 401, 1, 401, 2, 401));
 
         assertThatThrownBy(() -> client.mark("c", 0)).isInstanceOf(Source.DeniedException.class);
+    }
+
+    @Test
+    void aStoreThatFreezesWithinABodyIsLeftForTheNext() throws IOException {
+        statuses.putAll(Map.of(1, 200, 2, 200));
+        stores.getFirst().createContext("/v1/archive/marks", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(1);
+            exchange.getResponseBody().flush();
+        });
+
+        assertThat(client.mark("c", 0)).isEqualTo(MARK);
+    }
+
+    @Test
+    void aCheckpointArrivesWholeOrFails() throws IOException {
+        byte[] checkpoint = new byte[8 << 20];
+        new Random(1).nextBytes(checkpoint);
+        stores.getFirst().createContext("/v1/archive/checkpoints", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(checkpoint);
+            if (exchange.getRequestURI().getQuery().contains("broken")) {
+                throw new IOException("the server closes the connection");
+            }
+            exchange.close();
+        });
+
+        try (InputStream whole = client.checkpoint("c", 0)) {
+            assertThat(Arrays.mismatch(whole.readAllBytes(), checkpoint)).isEqualTo(-1);
+        }
+        try (InputStream broken = client.checkpoint("broken", 0)) {
+            assertThatThrownBy(broken::readAllBytes).hasMessageContaining("in the middle of the response");
+        }
+    }
+
+    @Test
+    void aStoreWithANewDiskIsNoReplica() throws IOException {
+        stores.getFirst().removeContext("/v1/cluster");
+        stores.getFirst()
+                .createContext("/v1/cluster", exchange -> FakeS3.send(exchange, 200, view().replace("s0.d", "s0.old")));
+        statuses.putAll(Map.of(0, 200, 1, 200, 2, 200));
+
+        client.discover();
+        client.mark("c", 0);
+
+        assertThat(requests).containsExactly("1 Bearer secret");
     }
 
     /** The third store is of release 0.3.0, and sends no time. */

@@ -1,11 +1,10 @@
 package dev.ashlar.client.http;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
@@ -13,6 +12,8 @@ import dev.ashlar.client.error.AshlarException;
 
 /** Sends one {@link Call} after another to the first of several servers that can answer it. Threads may share it. */
 public final class ApiClient implements AutoCloseable {
+    private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(10);
+
     private final Connection connection;
     private final boolean patient;
     private final Transport transport;
@@ -48,7 +49,7 @@ public final class ApiClient implements AutoCloseable {
         return new ApiClient(connection, false, new OneSocket(connection));
     }
 
-    private static Transport pooled(Connection connection) {
+    private static Transport.Pooled pooled(Connection connection) {
         return new Transport.Pooled(connection.newHttp(), connection);
     }
 
@@ -87,17 +88,25 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
+     * As {@link #once}, with the body as a stream that the caller closes.
+     *
+     * @param timeout how long the server may send nothing, before and during the body
+     */
+    public HttpResponse<InputStream> open(URI endpoint, Call call, Duration timeout)
+            throws IOException, InterruptedException {
+        return (transport instanceof Transport.Pooled own ? own : pooled(connection)).open(endpoint, call, timeout);
+    }
+
+    /**
      * The body of an answer as it comes, from the first endpoint that gives it; an {@link AshlarException} otherwise.
      * To be closed. A body that breaks off ends with an {@link IOException}: it is not asked for again.
      */
     public InputStream stream(String path) throws InterruptedException {
         Failures failures = new Failures();
-        HttpClient http = transport instanceof Transport.Pooled pooled ? pooled.http() : connection.newHttp();
         Optional<Answer> refused = Optional.empty();
         for (URI endpoint : connection.endpoints()) {
             try {
-                HttpResponse<InputStream> response =
-                        http.send(connection.request(endpoint, path).build(), BodyHandlers.ofInputStream());
+                HttpResponse<InputStream> response = open(endpoint, Call.get(path), STREAM_TIMEOUT);
                 if (response.statusCode() == 200) {
                     return response.body();
                 }

@@ -14,7 +14,7 @@ import javax.net.ssl.SSLHandshakeException;
 import dev.ashlar.client.error.UnreachableException;
 
 /** Whom a call could not be sent to, and why. One thread. */
-final class Failures {
+public final class Failures {
     private final Map<URI, String> reasons = new LinkedHashMap<>();
     private boolean untrusted;
 
@@ -43,7 +43,8 @@ final class Failures {
                         .collect(Collectors.joining(", "));
     }
 
-    static String reason(IOException failure) {
+    /** Why a request has failed, for the user. */
+    public static String reason(IOException failure) {
         if (failure instanceof HttpConnectTimeoutException) {
             return "no connection within " + Tls.CONNECT_TIMEOUT.toSeconds() + " s";
         }

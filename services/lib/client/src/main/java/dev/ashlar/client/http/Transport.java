@@ -1,5 +1,6 @@
 package dev.ashlar.client.http;
 
+import java.io.InputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,6 +32,12 @@ interface Transport extends AutoCloseable {
         CompletableFuture<Answer> begin(URI endpoint, Call call, Duration limit) {
             return http.sendAsync(request(endpoint, call, limit), BodyHandlers.ofByteArray())
                     .thenApply(response -> answer(endpoint, response));
+        }
+
+        /** As {@link #send}, with the body as it arrives. The limit applies to the headers, and then to each read. */
+        HttpResponse<InputStream> open(URI endpoint, Call call, Duration limit)
+                throws IOException, InterruptedException {
+            return http.send(request(endpoint, call, limit), headers -> new BodyStream(limit));
         }
 
         private HttpRequest request(URI endpoint, Call call, Duration limit) {

@@ -60,7 +60,7 @@ public record LeaderMap(List<InetSocketAddress> stores, List<String> names, List
     }
 
     /** Reads the JSON of {@code GET /v1/cluster}. */
-    static LeaderMap parse(JsonValue view) {
+    public static LeaderMap parse(JsonValue view) {
         List<InetSocketAddress> stores = new ArrayList<>();
         List<String> names = new ArrayList<>();
         for (JsonValue store : view.path("stores")) {
@@ -104,18 +104,38 @@ public record LeaderMap(List<InetSocketAddress> stores, List<String> names, List
     }
 
     /** The voters of each shard in the JSON that this map was read from, as indexes into {@code stores}. */
-    Map<Integer, List<Integer>> voters(JsonValue view) {
+    public Map<Integer, List<Integer>> voters(JsonValue view) {
         Map<Integer, List<Integer>> voters = new HashMap<>();
         for (JsonValue shard : view.path("shards")) {
             for (JsonValue replica : shard.path("replicas")) {
                 int store = store(replica, names);
-                if (store >= 0 && replica.path("kind").asText().equals("voter")) {
+                if (store >= 0 && replica.path("kind").asText().equals("voter") && !isOnLostDisk(replica, view)) {
                     voters.computeIfAbsent(shard.path("shard").asInt(), first -> new ArrayList<>())
                             .add(store);
                 }
             }
         }
         return voters;
+    }
+
+    /** Whether the store of a replica has come back with another disk. */
+    private static boolean isOnLostDisk(JsonValue replica, JsonValue view) {
+        String id = replica.path("store").asText();
+        for (JsonValue store : view.path("stores")) {
+            if (!store.has("disk_id")
+                    || id.equals(store.path("name").asText() + "." + store.path("disk_id").asText())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The URLs of {@code stores}, with the scheme of a connection. */
+    public List<URI> urls(Connection connection) {
+        String scheme = connection.endpoints().get(0).getScheme();
+        return stores.stream()
+                .map(store -> URI.create(scheme + "://" + store.getHostString() + ":" + store.getPort()))
+                .toList();
     }
 
     /** True when there is at least one shard and every shard has a leader. */

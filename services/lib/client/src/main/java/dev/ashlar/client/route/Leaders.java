@@ -1,7 +1,6 @@
 package dev.ashlar.client.route;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -222,9 +221,7 @@ public final class Leaders implements AutoCloseable {
         Optional<JsonValue> view = LeaderMap.view(http, connection, servers);
         if (view.isPresent()) {
             LeaderMap map = LeaderMap.parse(view.get());
-            String scheme = connection.endpoints().get(0).getScheme();
-            List<URI> urls =
-                    map.stores().stream().map(store -> url(scheme, store)).toList();
+            List<URI> urls = map.urls(connection);
             known = new Known(map, urls, map.voters(view.get()));
             addresses.keySet().retainAll(urls);
             refusedNanos.keySet().retainAll(urls);
@@ -263,10 +260,6 @@ public final class Leaders implements AutoCloseable {
         } catch (IOException not) {
             return false;
         }
-    }
-
-    private static URI url(String scheme, InetSocketAddress store) {
-        return URI.create(scheme + "://" + store.getHostString() + ":" + store.getPort());
     }
 
     /** Ends its thread. */
