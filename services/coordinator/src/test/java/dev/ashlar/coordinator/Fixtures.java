@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator;
 
+import dev.ashlar.common.cluster.Readiness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +120,7 @@ public final class Fixtures {
                     : record.on(id(leaders[shard])).orElseThrow().replica();
             record.on(store).ifPresent(replica -> reports.add(report(record, replica, leader, 5, 100)));
         }
-        return new HeartbeatRequest(
+        return HeartbeatRequests.plain(
                 store.name(),
                 store.diskId(),
                 state.store(store).orElseThrow().incarnation(),
@@ -146,11 +147,11 @@ public final class Fixtures {
                 0,
                 7,
                 shard.membersIndex(),
-                shard.replicas().stream().map(ReplicaRecord::info).toList());
+                shard.replicas().stream().map(ReplicaRecord::info).toList(), null, null);
     }
 
     /** A store with steady heartbeats that report no replicas. */
     public static StoreSeen heard(long incarnation, long sinceMs, long lastMs, String state) {
-        return new StoreSeen(incarnation, lastMs, sinceMs, StoreState.of(state), Map.of(), List.of(), 0, 0);
+        return new StoreSeen(incarnation, lastMs, sinceMs, StoreState.of(state), Map.of(), List.of(), List.of(), 0, 0, Readiness.UNTOLD, StoreSeen.ALWAYS, Map.of(), null, null, null);
     }
 }

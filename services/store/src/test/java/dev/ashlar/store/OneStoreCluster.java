@@ -91,7 +91,7 @@ public final class OneStoreCluster implements QuarkusTestResourceLifecycleManage
                 0,
                 0,
                 0,
-                List.of());
+                List.of(), null, "", "", 0, 0);
         answer(exchange, new RegisterResponse("11111111-1111-1111-1111-111111111111", 1, SHARDS, 100));
     }
 
@@ -99,7 +99,7 @@ public final class OneStoreCluster implements QuarkusTestResourceLifecycleManage
         JsonNode running = json.readTree(exchange.getRequestBody()).get("replicas");
         ReplicaInfo replica = new ReplicaInfo(store.name() + "." + store.diskId(), 1, "voter");
         List<ShardInfo> shards = IntStream.range(0, SHARDS)
-                .mapToObj(shard -> new ShardInfo(shard, 1, List.of(replica), 1, 1, 1, 0))
+                .mapToObj(shard -> new ShardInfo(shard, 1, List.of(replica), 1, 1, 1, 0, null))
                 .toList();
         List<Order> orders = running.size() == SHARDS
                 ? List.of()

@@ -41,37 +41,6 @@ public record Observed(
         damaged = Map.copyOf(damaged);
     }
 
-    /** Observations without damaged replicas and registrations. */
-    public Observed(
-            long leadingSinceMs,
-            Map<StoreId, StoreSeen> stores,
-            Map<Integer, LeaderSeen> leaders,
-            Map<Integer, MembersSeen> members,
-            Map<Long, Long> changesSinceMs,
-            Map<Integer, Long> transferNotBeforeMs,
-            Map<Integer, Long> changeNotBeforeMs) {
-        this(
-                leadingSinceMs,
-                stores,
-                leaders,
-                members,
-                changesSinceMs,
-                transferNotBeforeMs,
-                changeNotBeforeMs,
-                Map.of(),
-                Map.of());
-    }
-
-    /** Observations without damaged replicas, registrations and memberships. */
-    public Observed(
-            long leadingSinceMs,
-            Map<StoreId, StoreSeen> stores,
-            Map<Integer, LeaderSeen> leaders,
-            Map<Long, Long> changesSinceMs,
-            Map<Integer, Long> transferNotBeforeMs) {
-        this(leadingSinceMs, stores, leaders, Map.of(), changesSinceMs, transferNotBeforeMs, Map.of());
-    }
-
     /** Whether a replica is damaged: it must not lead and must be rebuilt. */
     public boolean isDamaged(int shard, long replica) {
         return damaged.getOrDefault(shard, Map.of()).containsKey(replica);
@@ -79,7 +48,7 @@ public record Observed(
 
     /** Empty observations, at the start of a leadership. */
     public static Observed nothing(long leadingSinceMs) {
-        return new Observed(leadingSinceMs, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        return new Observed(leadingSinceMs, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
     }
 
     public Optional<StoreSeen> store(StoreId id) {

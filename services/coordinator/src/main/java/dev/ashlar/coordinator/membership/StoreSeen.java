@@ -51,63 +51,6 @@ public record StoreSeen(
     /** Not yet ready. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** The heartbeat of a store that does not report its load. */
-    public StoreSeen(
-            long incarnation,
-            long lastMs,
-            long sinceMs,
-            StoreState state,
-            Map<Integer, ReplicaReport> replicas,
-            List<ClusterCommand.ReplicaRef> orphans,
-            List<String> alarms,
-            long dataBytes,
-            long diskFreeBytes,
-            Readiness readiness,
-            long readySinceMs,
-            Map<String, Long> troubleMs) {
-        this(
-                incarnation,
-                lastMs,
-                sinceMs,
-                state,
-                replicas,
-                orphans,
-                alarms,
-                dataBytes,
-                diskFreeBytes,
-                readiness,
-                readySinceMs,
-                troubleMs,
-                null,
-                null,
-                null);
-    }
-
-    /** The heartbeat of a store that does not report its readiness and has no orphans. */
-    public StoreSeen(
-            long incarnation,
-            long lastMs,
-            long sinceMs,
-            StoreState state,
-            Map<Integer, ReplicaReport> replicas,
-            List<String> alarms,
-            long dataBytes,
-            long diskFreeBytes) {
-        this(
-                incarnation,
-                lastMs,
-                sinceMs,
-                state,
-                replicas,
-                List.of(),
-                alarms,
-                dataBytes,
-                diskFreeBytes,
-                Readiness.UNTOLD,
-                ALWAYS,
-                Map.of());
-    }
-
     public StoreSeen {
         replicas = Map.copyOf(replicas);
         orphans = List.copyOf(orphans);

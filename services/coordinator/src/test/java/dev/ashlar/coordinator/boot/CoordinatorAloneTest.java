@@ -392,11 +392,11 @@ class CoordinatorAloneTest {
                 List.of(),
                 List.of(),
                 0,
-                logPosition);
+                logPosition, null, 0, null, null);
     }
 
     private static ReplicaReport report(int shard) {
-        return new ReplicaReport(shard, 1, "leader", 1, 1, 1, 1, 0, 1, 0, List.of());
+        return new ReplicaReport(shard, 1, "leader", 1, 1, 1, 1, 0, 1, 0, List.of(), null, null);
     }
 
     private CoordinatorConfig config(String name) throws IOException {

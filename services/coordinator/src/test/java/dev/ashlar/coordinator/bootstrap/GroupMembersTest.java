@@ -96,7 +96,7 @@ class GroupMembersTest {
                 word.endsWith("!") ? "another" : CLUSTER,
                 List.of("a.0000000000000001"),
                 1,
-                word.endsWith("+") || word.endsWith("!") ? Long.parseLong(id.diskId(), 16) : 0);
+                word.endsWith("+") || word.endsWith("!") ? Long.parseLong(id.diskId(), 16) : 0, null);
     }
 
     private static List<Member> members(String text) {

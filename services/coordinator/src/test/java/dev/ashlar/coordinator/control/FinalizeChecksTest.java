@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.control;
 
+import dev.ashlar.common.cluster.Readiness;
 import java.util.List;
 import java.util.Map;
 
@@ -89,13 +90,13 @@ class FinalizeChecksTest {
     }
 
     private static Observed observed(Map<StoreId, StoreSeen> stores) {
-        return new Observed(0, stores, Map.of(), Map.of(), Map.of());
+        return new Observed(0, stores, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
     }
 
     private static StoreSeen reporting(String role, String migration) {
         ReplicaReport replica =
                 new ReplicaReport(0, 1, role, 1, 1, 9, 9, 0, 9, 1, List.of(), new ShardFormat(3, migration), null);
-        return new StoreSeen(1, 0, 0, StoreState.UP, Map.of(0, replica), List.of(), 0, 0);
+        return new StoreSeen(1, 0, 0, StoreState.UP, Map.of(0, replica), List.of(), List.of(), 0, 0, Readiness.UNTOLD, StoreSeen.ALWAYS, Map.of(), null, null, null);
     }
 
     private ClusterCommand upgraded(String name) {

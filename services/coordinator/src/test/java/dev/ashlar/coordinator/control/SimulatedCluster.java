@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.control;
 
+import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -251,9 +252,9 @@ final class SimulatedCluster {
                     0,
                     copy.applied,
                     changing ? copy.applied + 1 : copy.membersIndex,
-                    members));
+                    members, null, null));
         });
-        return new HeartbeatRequest(
+        return HeartbeatRequests.plain(
                 store.name, store.id().diskId(), store.incarnation, "up", reports, List.of(), List.of(), 0, 0);
     }
 

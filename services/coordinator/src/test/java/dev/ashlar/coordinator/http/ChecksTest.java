@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.http;
 
+import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.Collections;
 import java.util.List;
 
@@ -70,7 +71,7 @@ class ChecksTest {
     }
 
     private static HeartbeatRequest beat(List<OrderResult> results) {
-        return new HeartbeatRequest("a", DISK, 1, null, null, results, null, 0, 0);
+        return HeartbeatRequests.plain("a", DISK, 1, null, null, results, null, 0, 0);
     }
 
     private static List<OrderResult> results(int count) {

@@ -156,6 +156,6 @@ class IntegrityTest {
                 beat.readiness(),
                 beat.notices(),
                 checks,
-                beat.view());
+                beat.view(), 0, null, 0, null, null);
     }
 }

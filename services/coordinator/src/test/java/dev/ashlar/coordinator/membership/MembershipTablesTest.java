@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.membership;
 
+import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.List;
 import java.util.Map;
 
@@ -65,7 +66,7 @@ class MembershipTablesTest {
         }
         Map<dev.ashlar.common.StoreId, StoreSeen> seen =
                 heardMsAgo < 0 ? Map.of() : Map.of(id("a"), heard(1, NOW - 50_000, NOW - heardMsAgo, "up"));
-        Observed observed = new Observed(NOW - leadingMs, seen, Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        Observed observed = new Observed(NOW - leadingMs, seen, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
         List<ClusterCommand> commands = Liveness.decide(state, observed, NOW, 1);
         if (decided.isEmpty()) {
             assertThat(commands).isEmpty();
@@ -185,7 +186,7 @@ class MembershipTablesTest {
 
     private static HeartbeatRequest beat(ClusterState state, List<String> alarms) {
         HeartbeatRequest beat = Fixtures.beat(state, id("a"));
-        return new HeartbeatRequest(
+        return HeartbeatRequests.plain(
                 beat.name(),
                 beat.diskId(),
                 beat.incarnation(),
@@ -253,7 +254,7 @@ class MembershipTablesTest {
                 List.of(),
                 List.of(),
                 0,
-                logPosition);
+                logPosition, null, 0, null, null);
     }
 
     @Test
@@ -288,7 +289,7 @@ class MembershipTablesTest {
         observations.onHeartbeat(
                 state,
                 id(store),
-                new HeartbeatRequest(
+                HeartbeatRequests.plain(
                         store,
                         id(store).diskId(),
                         1,

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.membership;
 
+import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
@@ -103,13 +104,13 @@ class MissingVotersTest {
                         List.of(),
                         // Replica 9 was never assigned: a map that is older than the disk does not know it.
                         List.of(new ReplicaCheck(0, 3, 0, 0, "", ""), new ReplicaCheck(0, 9, 0, 0, "", "")),
-                        0),
+                        0, 0, null, 0, null, null),
                 1_000);
         return StoreOrders.ordersFor(id("c"), state, observations.snapshot(), 1_000);
     }
 
     private static HeartbeatRequest without(HeartbeatRequest beat, List<String> alarms) {
-        return new HeartbeatRequest(
+        return HeartbeatRequests.plain(
                 beat.name(), beat.diskId(), beat.incarnation(), beat.state(), List.of(), List.of(), alarms, 0, 0);
     }
 }

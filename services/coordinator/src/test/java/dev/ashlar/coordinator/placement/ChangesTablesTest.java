@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.placement;
 
+import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -155,7 +156,7 @@ class ChangesTablesTest {
                 observed.members(),
                 observed.changesSinceMs(),
                 observed.transferNotBeforeMs(),
-                observed.changeNotBeforeMs());
+                observed.changeNotBeforeMs(), Map.of(), Map.of());
         List<ReplicaRecord> after = new ArrayList<>();
         for (String store : then.split(" ")) {
             // The new voter is as healthy as the leader.
@@ -247,7 +248,7 @@ class ChangesTablesTest {
                         0,
                         seen.readiness(),
                         seen.readySinceMs(),
-                        Map.of("no_room_for_snapshot:0", NOW)));
+                        Map.of("no_room_for_snapshot:0", NOW), null, null, null));
         return new Observed(
                 0,
                 stores,
@@ -255,7 +256,7 @@ class ChangesTablesTest {
                 all.members(),
                 all.changesSinceMs(),
                 all.transferNotBeforeMs(),
-                all.changeNotBeforeMs());
+                all.changeNotBeforeMs(), Map.of(), Map.of());
     }
 
     @Test
@@ -306,7 +307,7 @@ class ChangesTablesTest {
                 Map.of(0, new MembersSeen(0, members)),
                 seen.changesSinceMs(),
                 Map.of(),
-                Map.of());
+                Map.of(), Map.of(), Map.of());
         assertThat(StoreOrders.ordersFor(id("a"), removing, observed, NOW)).isEmpty();
         assertThat(StoreOrders.ordersFor(id("d"), removing, observed, NOW))
                 .as("it is not to be created either")
@@ -325,8 +326,8 @@ class ChangesTablesTest {
 
     /** The leader's heartbeat. With an index, the leader uses members that are not committed yet. */
     private static HeartbeatRequest leading(ClusterState state, List<ReplicaInfo> members, long changeIndex) {
-        ReplicaReport report = new ReplicaReport(0, 1, "leader", 5, 1, 40, 40, 0, 7, changeIndex, members);
-        return new HeartbeatRequest("a", id("a").diskId(), 1, "up", List.of(report), List.of(), List.of(), 0, 0);
+        ReplicaReport report = new ReplicaReport(0, 1, "leader", 5, 1, 40, 40, 0, 7, changeIndex, members, null, null);
+        return HeartbeatRequests.plain("a", id("a").diskId(), 1, "up", List.of(report), List.of(), List.of(), 0, 0);
     }
 
     private static Observed reporting(ClusterState told, ClusterState known, String store) {
@@ -409,7 +410,7 @@ class ChangesTablesTest {
                 Map.of(0, members),
                 all.changesSinceMs(),
                 all.transferNotBeforeMs(),
-                all.changeNotBeforeMs());
+                all.changeNotBeforeMs(), Map.of(), Map.of());
     }
 
     private static List<ReplicaInfo> infos(ShardRecord shard) {

@@ -142,7 +142,7 @@ class TimelineRecorderTest {
                 "coordinator-0",
                 true,
                 1,
-                List.of(new ShardInfo(0, 1, List.of(), 1, 1, term, 0)),
+                List.of(new ShardInfo(0, 1, List.of(), 1, 1, term, 0, null)),
                 List.of(store),
                 List.of(),
                 "ok",

@@ -37,37 +37,6 @@ public record HostOptions(
         long minFreeBytes,
         PeerSecurity security,
         boolean keepsReserve) {
-    /** Settings with plain TCP between peers, and without a log reserve. */
-    public HostOptions(
-            String clusterId,
-            String nodeId,
-            long incarnation,
-            Path dataDir,
-            String peerHost,
-            int peerPort,
-            Function<String, String> addresses,
-            long heartbeatMs,
-            long electionMs,
-            long segmentBytes,
-            long cacheBytes,
-            long minFreeBytes) {
-        this(
-                clusterId,
-                nodeId,
-                incarnation,
-                dataDir,
-                peerHost,
-                peerPort,
-                addresses,
-                heartbeatMs,
-                electionMs,
-                segmentBytes,
-                cacheBytes,
-                minFreeBytes,
-                PeerSecurity.NONE,
-                false);
-    }
-
     /**
      * Free disk space that must remain while a snapshot is received, so that the log can still grow and states can
      * still be flushed.

@@ -116,7 +116,7 @@ class LeadersTest {
                         new ReplicaInfo("store-3.d", 4, "learner"),
                         new ReplicaInfo("store-1.b", 2, "voter"),
                         new ReplicaInfo("store-2.c", 3, "voter"));
-                return Optional.of(new ShardInfo(shard, 1, replicas, 0, 1, 1, 0));
+                return Optional.of(new ShardInfo(shard, 1, replicas, 0, 1, 1, 0, null));
             }
         };
         Replicas replicas = new Replicas() {

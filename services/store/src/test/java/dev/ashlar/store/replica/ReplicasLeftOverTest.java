@@ -1,5 +1,6 @@
 package dev.ashlar.store.replica;
 
+import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ class ReplicasLeftOverTest {
         Files.writeString(data.resolve("shards/3-7/000012.sst"), "data");
         replicas.start(
                 new Storage(),
-                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1));
+                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false));
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package dev.ashlar.store.replica;
 
+import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class ReplicasOnAFullDiskTest {
     private void start() throws IOException {
         replicas.start(
                 new Storage(),
-                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1));
+                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false));
     }
 
     private static <T> T untouched(Class<T> type) {

@@ -22,39 +22,4 @@ public record BootstrapStatus(
     public BootstrapStatus {
         process = process == null ? ProcessReport.UNKNOWN : process;
     }
-
-    /** State without a report of the process. */
-    public BootstrapStatus(
-            String name,
-            String diskId,
-            String peerAddress,
-            String httpAddress,
-            String clusterId,
-            List<String> members,
-            int dataFormat,
-            long replica) {
-        this(name, diskId, peerAddress, httpAddress, clusterId, members, dataFormat, replica, null);
-    }
-    /** State of a founding member, or of a coordinator without a group. */
-    public BootstrapStatus(
-            String name,
-            String diskId,
-            String peerAddress,
-            String httpAddress,
-            String clusterId,
-            List<String> members,
-            int dataFormat) {
-        this(name, diskId, peerAddress, httpAddress, clusterId, members, dataFormat, 0);
-    }
-
-    /** State without a data format. */
-    public BootstrapStatus(
-            String name,
-            String diskId,
-            String peerAddress,
-            String httpAddress,
-            String clusterId,
-            List<String> members) {
-        this(name, diskId, peerAddress, httpAddress, clusterId, members, 0, 0);
-    }
 }

@@ -27,35 +27,6 @@ public record ReplicaReport(
         data = data == null ? ShardFormat.UNKNOWN : data;
     }
 
-    /** A report without the data format, as release 0.1.0 sends it. */
-    public ReplicaReport(
-            int shard,
-            long replica,
-            String role,
-            int term,
-            long leaderReplica,
-            long commitIndex,
-            long appliedIndex,
-            long lagEntries,
-            long revision,
-            long membersIndex,
-            List<ReplicaInfo> members) {
-        this(
-                shard,
-                replica,
-                role,
-                term,
-                leaderReplica,
-                commitIndex,
-                appliedIndex,
-                lagEntries,
-                revision,
-                membersIndex,
-                members,
-                null,
-                null);
-    }
-
     /** Whether the replica has this role. */
     public boolean is(ReplicaRole asked) {
         return role.equals(asked.word());

@@ -18,16 +18,4 @@ public record ShardInfo(
     public ShardInfo {
         data = data == null ? ShardFormat.UNKNOWN : data;
     }
-
-    /** A shard whose data format is unknown. */
-    public ShardInfo(
-            int shard,
-            long epoch,
-            List<ReplicaInfo> replicas,
-            long preferredLeader,
-            long leaderReplica,
-            int term,
-            long revision) {
-        this(shard, epoch, replicas, preferredLeader, leaderReplica, term, revision, ShardFormat.UNKNOWN);
-    }
 }

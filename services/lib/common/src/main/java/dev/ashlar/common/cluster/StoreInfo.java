@@ -40,42 +40,6 @@ public record StoreInfo(
         }
     }
 
-    /** A store without load, phase and lag. */
-    public StoreInfo(
-            String name,
-            String diskId,
-            String zone,
-            String state,
-            long incarnation,
-            String httpAddress,
-            String peerAddress,
-            String version,
-            long lastSeenMsAgo,
-            int leaders,
-            int replicas,
-            long dataBytes,
-            List<String> alarms) {
-        this(
-                name,
-                diskId,
-                zone,
-                state,
-                incarnation,
-                httpAddress,
-                peerAddress,
-                version,
-                lastSeenMsAgo,
-                leaders,
-                replicas,
-                dataBytes,
-                alarms,
-                null,
-                "",
-                "",
-                0,
-                0);
-    }
-
     /** A copy without what changes all the time: the time since the last heartbeat is 0, or -1 without one. */
     public StoreInfo atRest() {
         return withoutFigures(Math.min(0, lastSeenMsAgo), phase, phaseReason);

@@ -92,11 +92,6 @@ public final class Entry implements LogEntry {
         operation = null;
     }
 
-    /** Whether the payload is in memory. */
-    public boolean holdsPayload() {
-        return payload != null;
-    }
-
     public int payloadBytes() {
         return payloadBytes;
     }

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -223,7 +224,7 @@ class HostsOnLoopbackTest {
                         1_000,
                         4 << 20,
                         1 << 20,
-                        1 << 20));
+                        1 << 20, PeerSecurity.NONE, false));
         for (int group = 0; group < GROUPS; group++) {
             SimState old = states[i][group];
             SimState state = old == null ? new SimState(() -> {}) : old.crashed(() -> {});

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.transport;
 
+import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -128,7 +129,7 @@ final class TestPeers implements AutoCloseable {
                 1_500,
                 0,
                 0,
-                1L << 60);
+                1L << 60, PeerSecurity.NONE, false);
         TcpTransport transport = TcpTransport.start(vertx, options, new Inbox(), QUICK, new Names());
         transports.add(transport);
         return transport;
@@ -136,7 +137,7 @@ final class TestPeers implements AutoCloseable {
 
     static HostOptions options(String nodeId, long incarnation, String cluster, Function<String, String> addresses) {
         return new HostOptions(
-                cluster, nodeId, incarnation, Path.of("unused"), "127.0.0.1", 0, addresses, 250, 1_500, 0, 0, 0);
+                cluster, nodeId, incarnation, Path.of("unused"), "127.0.0.1", 0, addresses, 250, 1_500, 0, 0, 0, PeerSecurity.NONE, false);
     }
 
     /** A frame that contains a number. */

@@ -76,9 +76,8 @@ class EntryTest {
             });
             entry.loadUnlessBatch();
             entry.loadUnlessBatch();
-            assertThat(entry.holdsPayload()).isEqualTo(type == Operations.MEMBERS);
+            assertThat(reads.getAndSet(0)).isEqualTo(type == Operations.MEMBERS ? 1 : 0);
         }
-        assertThat(reads).hasValue(1);
     }
 
     /**
@@ -89,12 +88,10 @@ class EntryTest {
     void onlyBatchesDropTheirPayload() {
         Entry batch = new Entry(5, 2, new Operation.Batch(List.of(new byte[] {7}), List.of()));
         batch.dropPayload();
-        assertThat(batch.holdsPayload()).isTrue();
-        byte[] payload = batch.payload();
+        byte[] payload = batch.payload().clone();
         batch.stored(SOMEWHERE, position -> payload);
         batch.dropPayload();
-        assertThat(batch.holdsPayload()).isFalse();
-        assertThat(batch.payload()).isEqualTo(payload);
+        assertThat(batch.payload()).as("read from the log").isSameAs(payload);
         Entry term = new Entry(6, 2, new Operation.NewTerm());
         term.stored(SOMEWHERE, position -> {
             throw new IOException("gone");

@@ -48,11 +48,6 @@ public final class FailedLoginLimiter {
         this.burstNanos = burst * REFILL_NANOS;
     }
 
-    /** Whether no address has shown a token that is not valid for a while: then nobody has to wait. */
-    public boolean isQuiet() {
-        return quiet;
-    }
-
     /** Notes a token that is not valid. */
     public synchronized void failed(String address, long nowNanos) {
         Address seen = address(address);

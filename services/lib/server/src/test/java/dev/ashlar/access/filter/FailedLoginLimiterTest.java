@@ -13,7 +13,6 @@ class FailedLoginLimiterTest {
     @Test
     void anAddressMayFailSoOftenAndThenOnceASecond() {
         FailedLoginLimiter attempts = new FailedLoginLimiter(3);
-        assertThat(attempts.isQuiet()).isTrue();
         for (int i = 0; i < 3; i++) {
             assertThat(attempts.waitMs("a", "", START)).isZero();
             attempts.failed("a", START);
@@ -29,7 +28,11 @@ class FailedLoginLimiterTest {
         attempts.failed("a", START + SECOND);
         assertThat(attempts.waitMs("a", "", START + SECOND)).isPositive();
         assertThat(attempts.waitMs("a", "", START + 10 * SECOND)).isZero();
-        assertThat(attempts.isQuiet()).isTrue();
+        for (int i = 0; i <= 3; i++) {
+            assertThat(attempts.waitMs("a", "", START + 10 * SECOND)).isZero();
+            attempts.failed("a", START + 10 * SECOND);
+        }
+        assertThat(attempts.waitMs("a", "", START + 10 * SECOND)).isPositive();
     }
 
     @Test
