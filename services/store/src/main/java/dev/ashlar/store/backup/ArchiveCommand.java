@@ -1,5 +1,6 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.backup.job.RecoverArguments;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.DirectoryStream;

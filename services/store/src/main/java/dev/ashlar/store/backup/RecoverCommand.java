@@ -1,12 +1,12 @@
 package dev.ashlar.store.backup;
 
+import dev.ashlar.backup.job.RecoverArguments;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -50,18 +50,14 @@ public final class RecoverCommand {
      * attempt may succeed.
      */
     public static int run(String[] words, Map<String, String> environment, PrintStream out, PrintStream err) {
-        Optional<RecoverArguments> parsed;
+        RecoverArguments arguments;
         try {
-            parsed = RecoverArguments.parse(List.of(words).subList(1, words.length));
+            arguments = RecoverArguments.parse(List.of(words).subList(1, words.length));
         } catch (ApiException invalid) {
             err.println("recover: " + invalid.getMessage());
-            return USAGE;
-        }
-        if (parsed.isEmpty()) {
             err.println(RecoverArguments.USAGE);
             return USAGE;
         }
-        RecoverArguments arguments = parsed.get();
         try {
             if (arguments.isOfArchive()) {
                 new ArchiveCommand(arguments, out, err).run(environment);

@@ -1,7 +1,7 @@
 package dev.ashlar.cli;
 
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** One word of the command line. An object runs once. */
 public interface Command {

@@ -2,9 +2,9 @@ package dev.ashlar.cli;
 
 import java.util.List;
 
-import dev.ashlar.cli.syntax.Syntax;
-import dev.ashlar.cli.syntax.Usage;
-import dev.ashlar.cli.syntax.Words;
+import dev.ashlar.common.syntax.Syntax;
+import dev.ashlar.common.syntax.Usage;
+import dev.ashlar.common.syntax.Words;
 
 /** What {@code ashlar help} prints, and the answer to a word that is no command. */
 final class Help {

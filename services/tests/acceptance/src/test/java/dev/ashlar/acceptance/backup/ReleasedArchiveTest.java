@@ -1,5 +1,9 @@
 package dev.ashlar.acceptance.backup;
 
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
+import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,6 +158,40 @@ class ReleasedArchiveTest {
         assertThat(ran.exit()).as(ran.output()).isEqualTo(3);
         assertThat(ran.output()).contains(message);
         assertThat(output).isEmptyDirectory();
+    }
+
+    /** The last checkpoint is damaged, so the first attempt has unpacked the other shards and begun the file. */
+    @Test
+    void aDamagedBaseFallsBackToAnOlderOneAndGivesTheSameBackup(@TempDir Path output) throws IOException {
+        Released released = Released.read("archive-v1.zip");
+        Path expected = output.resolve("expected.backup");
+        assertThat(recover(released.upload(), "latest", expected).exit()).isZero();
+        addNewerBase(released);
+        byte[] checkpoint = released.objects().get(released.keys("checkpoints").getLast());
+        checkpoint[checkpoint.length / 2] ^= 1;
+        Path file = output.resolve("recovered.backup");
+
+        Ran ran = recover(released.upload(), "latest", file);
+
+        assertThat(ran.exit()).as(ran.output()).isZero();
+        assertThat(ran.output()).containsSubsequence("-ffffffff/2 is damaged", "starts again", "is the leader's");
+        assertThat(file).hasSameBinaryContentAs(expected);
+        assertThat(output.toFile().listFiles()).containsExactlyInAnyOrder(expected.toFile(), file.toFile());
+    }
+
+    /** Copies the base of {@code archive-v1.zip} to a later time. A manifest contains its key, and ends with a CRC. */
+    private static void addNewerBase(Released released) {
+        UnaryOperator<String> later = text ->
+                text.replace("104152.164Z-b8a856b7", "104153.008Z-ffffffff").replace("104156.084Z", "104159.084Z");
+        Map<String, byte[]> objects = released.objects();
+        released.keys("checkpoints").forEach(key -> objects.put(later.apply(key), objects.get(key).clone()));
+        String base = released.keys("bases").getFirst();
+        byte[] manifest = later.apply(new String(objects.get(base), StandardCharsets.ISO_8859_1))
+                .getBytes(StandardCharsets.ISO_8859_1);
+        CRC32C crc = new CRC32C();
+        crc.update(manifest, 0, manifest.length - Integer.BYTES);
+        ByteBuffer.wrap(manifest).putInt(manifest.length - Integer.BYTES, (int) crc.getValue());
+        objects.put(later.apply(base), manifest);
     }
 
     @Test

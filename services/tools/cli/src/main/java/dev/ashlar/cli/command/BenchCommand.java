@@ -8,8 +8,8 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /**
  * {@code ashlar bench}: closed-loop load against the cluster that the other commands talk to. Its options are the load

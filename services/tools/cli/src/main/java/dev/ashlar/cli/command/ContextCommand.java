@@ -11,8 +11,8 @@ import dev.ashlar.cli.context.Context;
 import dev.ashlar.cli.context.Contexts;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar context}: names for clusters, and which of them is asked by itself. */

@@ -16,8 +16,8 @@ import dev.ashlar.cli.dev.DevLayout;
 import dev.ashlar.cli.dev.DevOptions;
 import dev.ashlar.cli.dev.PortPlan;
 import dev.ashlar.cli.dev.ServicePrograms;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.launch.Service;
 
 /** {@code ashlar dev}: a cluster on this machine. */

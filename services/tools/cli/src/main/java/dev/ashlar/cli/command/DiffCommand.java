@@ -15,8 +15,8 @@ import dev.ashlar.cli.command.Comparison.Value;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar diff}: the values that an import would change. */

@@ -2,8 +2,8 @@ package dev.ashlar.cli.command;
 
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.Session;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar finalize}: the end of an upgrade; there is no way back to the older version after it. */
 public final class FinalizeCommand implements Command {

@@ -22,8 +22,8 @@ import dev.ashlar.cli.command.Comparison.Value;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
 

@@ -7,8 +7,8 @@ import dev.ashlar.cli.Durations;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.Counted;
-import dev.ashlar.cli.syntax.Given;
-import dev.ashlar.cli.syntax.Syntax;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
 
 /**

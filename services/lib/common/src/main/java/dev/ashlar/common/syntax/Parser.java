@@ -1,4 +1,4 @@
-package dev.ashlar.cli.syntax;
+package dev.ashlar.common.syntax;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -43,6 +43,15 @@ public final class Parser {
      * @param common options that every command has
      */
     public record Parsed(Given common, Given given) {}
+
+    /** Reads the words of a program without common options. */
+    public static Given parse(Syntax syntax, List<String> line) {
+        Parser parser = new Parser(new Syntax("", ""), syntax);
+        parser.read(line, 0);
+        parser.place();
+        parser.complete();
+        return parser.given;
+    }
 
     /** Reads the words behind the name of a command. */
     public static Parsed parse(Syntax common, Syntax syntax, List<String> line) {

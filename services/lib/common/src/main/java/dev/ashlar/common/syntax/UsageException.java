@@ -1,4 +1,4 @@
-package dev.ashlar.cli.syntax;
+package dev.ashlar.common.syntax;
 
 /** A command line that cannot be understood: nothing was done. */
 public final class UsageException extends RuntimeException {

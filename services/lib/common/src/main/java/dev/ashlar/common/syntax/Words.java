@@ -1,4 +1,4 @@
-package dev.ashlar.cli.syntax;
+package dev.ashlar.common.syntax;
 
 import java.util.Arrays;
 import java.util.List;

@@ -1,0 +1,141 @@
+package dev.ashlar.backup.job;
+
+import dev.ashlar.backup.s3.S3Location;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.syntax.UsageException;
+import dev.ashlar.common.syntax.Syntax;
+import dev.ashlar.common.syntax.Parser;
+import dev.ashlar.common.syntax.Given;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import dev.ashlar.common.backup.ExcludedKeyspaces;
+
+/**
+ * The arguments of {@code recover}, for the command line and for the store's program that it runs. Arguments that
+ * do not fit together cause an {@link ApiException}.
+ *
+ * @param sources data directories, or the URL of an archive
+ * @param isJob whether this is the Job of {@code make recover}
+ */
+public record RecoverArguments(
+        List<String> sources,
+        boolean lists,
+        Optional<String> at,
+        Optional<String> timeline,
+        ExcludedKeyspaces excluded,
+        boolean isJob,
+        Optional<Path> output) {
+    public static final String USAGE = """
+            usage: recover --from DIR [--from DIR...] [--exclude-keyspaces NAMES] FILE
+                   recover --from s3://BUCKET/PREFIX --list
+                   recover --from s3://BUCKET/PREFIX --at TIME|latest [--timeline NAME] [--exclude-keyspaces NAMES] FILE""";
+
+    /** @param needsSource false where {@code ASHLAR_S3_URL} may name the archive */
+    public static Syntax syntax(boolean needsSource) {
+        Syntax syntax = new Syntax(
+                        "recover", "Make a backup of a past time from an archive, or from the disks of stopped stores.")
+                .description(
+                        "From the archive of continuous backup: the state at the given time, with every write that was"
+                                + " acknowledged 2 s before it and none that was sent after it. From disks, after a permanent loss of quorum:"
+                                + " the most advanced replica of each shard, replayed to the end of its log. Writes that only other stores had"
+                                + " are lost, and unacknowledged writes may be included. The source is not changed.")
+                .list(
+                        "--from",
+                        "SOURCE",
+                        "An archive, as s3://BUCKET/PREFIX. Or the data directory of a stopped store, once for each disk.");
+        return (needsSource ? syntax.required() : syntax)
+                .flag("--list", "Show the periods that the archive can recover, and its gaps.")
+                .option("--at", "TIME", "A time with its zone, such as 2027-01-31T14:05:09Z, or 'latest'.")
+                .option("--timeline", "NAME", "The timeline of --list to use, when several have the time.")
+                .option(
+                        ExcludedKeyspaces.OPTION,
+                        "NAMES",
+                        "Leave out these keyspaces, separated by commas, as when their restore is unfinished.")
+                .optional("FILE", "The backup to write; must not exist.");
+    }
+
+    /** Parses the words that follow {@code recover} in the arguments of the store's program. */
+    public static RecoverArguments parse(List<String> words) {
+        try {
+            Given given = Parser.parse(syntax(false).flag("--job", ""), words);
+            return of(given, given.has("--job"));
+        } catch (UsageException wrong) {
+            throw invalid(wrong.getMessage());
+        }
+    }
+
+    public static RecoverArguments ofCommandLine(Given given) {
+        RecoverArguments arguments = of(given, false);
+        String file = given.text("FILE", "");
+        require(!file.equals("-") && !S3Location.isS3(file), "recover writes a file, not standard output or an object");
+        return arguments;
+    }
+
+    private static RecoverArguments of(Given given, boolean isJob) {
+        RecoverArguments arguments = new RecoverArguments(
+                given.texts("--from"),
+                given.has("--list"),
+                Optional.ofNullable(given.text("--at")),
+                Optional.ofNullable(given.text("--timeline")),
+                ExcludedKeyspaces.parse(given.text(ExcludedKeyspaces.OPTION, "")),
+                isJob,
+                Optional.ofNullable(given.path("FILE")));
+        arguments.check();
+        return arguments;
+    }
+
+    /** The words for {@link #parse}, with absolute paths. */
+    public List<String> words() {
+        List<String> words = new ArrayList<>();
+        for (String source : sources) {
+            words.addAll(List.of("--from", isOfArchive() ? source : Path.of(source).toAbsolutePath().toString()));
+        }
+        if (lists) {
+            words.add("--list");
+        }
+        at.ifPresent(time -> words.addAll(List.of("--at", time)));
+        timeline.ifPresent(name -> words.addAll(List.of("--timeline", name)));
+        if (!excluded.isEmpty()) {
+            words.addAll(List.of(ExcludedKeyspaces.OPTION, excluded.text()));
+        }
+        output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
+        return words;
+    }
+
+    /** Without a source, the archive is that of {@code ASHLAR_S3_URL}. */
+    public boolean isOfArchive() {
+        return sources.isEmpty() || sources.stream().anyMatch(source -> source.matches("(?s)(s3|https?)://.*"));
+    }
+
+    private void check() {
+        if (isOfArchive()) {
+            require(sources.size() <= 1, "an archive must be the only --from");
+            require(lists != at.isPresent(), "an archive needs either --list or --at TIME");
+        } else {
+            require(
+                    !lists && at.isEmpty() && timeline.isEmpty(),
+                    "--list, --at and --timeline need an archive: --from s3://BUCKET/PREFIX");
+        }
+        require(!isJob || at.isPresent(), "--job needs --at TIME");
+        if (lists) {
+            require(output.isEmpty() && timeline.isEmpty(), "--list takes neither a FILE nor --timeline");
+            require(excluded.isEmpty(), "--list does not take " + ExcludedKeyspaces.OPTION);
+        } else {
+            require(output.isPresent(), "recover needs the FILE to write");
+        }
+    }
+
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw invalid(problem);
+        }
+    }
+
+    private static ApiException invalid(String problem) {
+        return new ApiException(ErrorCode.INVALID_ARGUMENT, problem + "; nothing was done");
+    }
+}
