@@ -73,7 +73,9 @@ final class GroupStart {
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
                                 .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format())),
-                        false));
+                        /* keepsReserve= */ false,
+                        // The control loops need a lease without gaps, and no client request waits for them.
+                        /* fastFailover= */ false));
         if (content.started() && host.storedReplica(ClusterGroup.GROUP_ID) == 0) {
             host.close();
             throw new StartRefusedException("data directory " + data + " belongs to cluster " + formation.clusterId()

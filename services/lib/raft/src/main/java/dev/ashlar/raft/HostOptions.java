@@ -21,6 +21,8 @@ import java.util.function.Function;
  * @param minFreeBytes free disk space below which the log accepts no new entries
  * @param security security of the connections between peers
  * @param keepsReserve whether the log keeps applied entries for an archiver
+ * @param fastFailover whether leaders hold a short lease, so that followers can replace a crashed one early. That lease
+ *     lapses between the heartbeats of an idle group
  */
 public record HostOptions(
         String clusterId,
@@ -36,7 +38,8 @@ public record HostOptions(
         long cacheBytes,
         long minFreeBytes,
         PeerSecurity security,
-        boolean keepsReserve) {
+        boolean keepsReserve,
+        boolean fastFailover) {
     /**
      * Free disk space that must remain while a snapshot is received, so that the log can still grow and states can
      * still be flushed.

@@ -1,5 +1,6 @@
 package dev.ashlar.raft;
 
+import java.util.function.IntConsumer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +60,9 @@ public interface RaftHost extends AutoCloseable {
 
     /** Sets the receiver of the duration of each sync of the log, in nanoseconds. It runs on the engine thread. */
     void onSync(LongConsumer listener);
+
+    /** Sets the receiver of the id of each group whose status shows a new leader. It runs on the engine thread. */
+    void onNewLeader(IntConsumer listener);
 
     /**
      * Why the engine has stopped (an I/O error of the log or of a state), or an empty string. The process should then

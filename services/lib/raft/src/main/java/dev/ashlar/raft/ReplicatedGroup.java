@@ -26,9 +26,13 @@ public interface ReplicatedGroup {
     /** Number of terms whose leader this replica has learned since it started, the first one included. */
     long leaderChanges();
 
+    /** Whether this follower has missed a heartbeat of its leader. */
+    boolean isLeaderSilent();
+
     /**
      * Whether this replica is the leader, holds a valid lease, and shows every committed write to a {@link Scope}. A
-     * local read of that scope is then linearizable (S2). Costs a few volatile reads and one clock read.
+     * local read of that scope is then linearizable (S2). Costs a few volatile reads and one clock read. Frequent
+     * calls keep a short lease renewed.
      */
     boolean leaseValid(int scope);
 

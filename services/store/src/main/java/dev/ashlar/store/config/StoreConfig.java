@@ -104,6 +104,10 @@ public interface StoreConfig {
     @WithDefault("1500")
     long electionMs();
 
+    /** Whether a leader holds a short lease, so that followers replace it early when it refuses connections. */
+    @WithDefault("true")
+    boolean fastFailover();
+
     /** Free disk space below which the store refuses writes, in bytes. */
     @WithDefault("33554432")
     long minFreeBytes();

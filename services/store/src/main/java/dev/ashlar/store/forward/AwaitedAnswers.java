@@ -83,8 +83,17 @@ final class AwaitedAnswers {
         if (unreachable != null && nowNanos - unreachable < SILENT_NANOS) {
             return true;
         }
+        return isOverdue(address, nowNanos - SILENT_NANOS);
+    }
+
+    /** Whether a store has sent no response since a request that is older than one check interval. */
+    boolean isOverdue(String address) {
+        return isOverdue(address, System.nanoTime() - CHECK_INTERVAL_MS * 1_000_000);
+    }
+
+    private boolean isOverdue(String address, long sentBeforeNanos) {
         return awaited.stream()
-                .takeWhile(one -> nowNanos - one.sentNanos > SILENT_NANOS)
+                .takeWhile(one -> sentBeforeNanos - one.sentNanos > 0)
                 .anyMatch(one -> one.address.equals(address) && hasAnsweredNothingSince(one));
     }
 

@@ -23,6 +23,8 @@ import io.vertx.core.Vertx;
  *   <li>A call that is large or may take long has a message of its own, and neither waits for batches nor delays them.
  *       Such calls queue beyond their {@linkplain ConnectionShares share of the connections}.
  *   <li>A store that does not lead executes nothing and names the leader. The message is then sent there, once.
+ *   <li>Nothing is sent to a leader that {@linkplain Forwarder#isFrozen seems frozen}, since the outcome would be unknown.
+ *       Held calls can go to the next leader safely.
  * </ol>
  *
  * <p>Belongs to one event loop.
@@ -191,9 +193,12 @@ final class Batcher<Q, R> {
             List<ShardCall<Q, R>> offered, String address, boolean isBatch, boolean followsHint, Runnable afterwards) {
         List<ShardCall<Q, R>> calls = new ArrayList<>(offered.size());
         List<Q> requests = new ArrayList<>(offered.size());
+        boolean isFrozen = forwarder.isFrozen(shard, address);
         for (ShardCall<Q, R> call : offered) {
             if (address.isEmpty()) {
                 call.failed(Failure.noLeader(shard, "it may be electing one"));
+            } else if (isFrozen) {
+                call.hold();
             } else if (call.departs()) {
                 calls.add(call);
                 requests.addAll(call.pending());

@@ -80,6 +80,11 @@ public class Forwarder {
         return leaders.address(shard, answers.get()::isSilent);
     }
 
+    /** Whether both the heartbeats and the responses of the leader at an address are overdue. */
+    boolean isFrozen(int shard, String address) {
+        return leaders.isSilent(shard) && answers.get().isOverdue(address);
+    }
+
     /** Size of an event loop's pool of connections to one store. A low limit of open files reduces it. */
     static int connectionsPerStore() {
         return Math.min(CONNECTIONS_PER_STORE_MAX, ConnectionGuard.poolSize());

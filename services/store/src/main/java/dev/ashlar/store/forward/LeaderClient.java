@@ -35,6 +35,7 @@ public class LeaderClient {
 
     private final Vertx vertx;
     private final Forwarder forwarder;
+    private final LeaderChanges changes;
     private final RequestDeadlines deadlines;
     private final LongSupplier nanoClock;
     private final DistributionSummary messageSizes;
@@ -42,13 +43,14 @@ public class LeaderClient {
     private final ThreadLocal<ConnectionShares> connections = ThreadLocal.withInitial(ConnectionShares::new);
 
     @Inject
-    LeaderClient(Vertx vertx, Forwarder forwarder, RequestDeadlines deadlines, MeterRegistry registry) {
-        this(vertx, forwarder, deadlines, registry, System::nanoTime);
+    LeaderClient(Vertx vertx, Forwarder forwarder, LeaderChanges changes, RequestDeadlines deadlines, MeterRegistry registry) {
+        this(vertx, forwarder, changes, deadlines, registry, System::nanoTime);
     }
 
     LeaderClient(
             Vertx vertx,
             Forwarder forwarder,
+            LeaderChanges changes,
             RequestDeadlines deadlines,
             MeterRegistry registry,
             LongSupplier nanoClock) {
@@ -58,6 +60,7 @@ public class LeaderClient {
                 .register(registry);
         this.vertx = vertx;
         this.forwarder = forwarder;
+        this.changes = changes;
         this.deadlines = deadlines;
     }
 
@@ -73,7 +76,7 @@ public class LeaderClient {
     /** Has the leader execute requests in their order. Each has a result of its own. */
     public <Q, R> Future<List<Result<R>>> sendAll(
             Protocol<Q, R> protocol, int shard, List<Q> requests, BooleanSupplier isCancelled) {
-        LeaderWait wait = new LeaderWait(vertx, Limits.LEADER_WAIT_MS, nanoClock);
+        LeaderWait wait = new LeaderWait(changes, shard, Limits.LEADER_WAIT_MS, nanoClock);
         return start(new ShardCall<>(protocol, shard, requests, isCancelled, wait, this::forward));
     }
 
@@ -86,7 +89,7 @@ public class LeaderClient {
                 shard,
                 List.of(request),
                 NEVER_CANCELLED,
-                new LeaderWait(vertx, 0),
+                new LeaderWait(changes, shard, 0),
                 refused -> refused.failed(Failure.noLeader(shard, "this store does not lead it")));
         return start(call).map(List::getFirst);
     }

@@ -2,7 +2,6 @@ package dev.ashlar.store.forward;
 
 import java.util.function.LongSupplier;
 
-import io.vertx.core.Vertx;
 
 import dev.ashlar.common.error.ApiException;
 
@@ -14,20 +13,23 @@ import dev.ashlar.common.error.ApiException;
 public final class LeaderWait {
     private static final long PAUSE_MS_MIN = 10;
     private static final long PAUSE_MS_MAX = 250;
+    private static final long HOLD_MS = 50;
 
-    private final Vertx vertx;
+    private final LeaderChanges changes;
+    private final int shard;
     private final long waitMsMax;
     private final LongSupplier nanoClock;
     private long sinceNanos;
     private boolean begun;
 
-    public LeaderWait(Vertx vertx, long waitMsMax) {
-        this(vertx, waitMsMax, System::nanoTime);
+    public LeaderWait(LeaderChanges changes, int shard, long waitMsMax) {
+        this(changes, shard, waitMsMax, System::nanoTime);
     }
 
-    LeaderWait(Vertx vertx, long waitMsMax, LongSupplier nanoClock) {
+    LeaderWait(LeaderChanges changes, int shard, long waitMsMax, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        this.vertx = vertx;
+        this.changes = changes;
+        this.shard = shard;
         this.waitMsMax = waitMsMax;
     }
 
@@ -40,7 +42,7 @@ public final class LeaderWait {
     }
 
     /**
-     * Runs a task on the event loop after a pause that grows with each retry.
+     * Runs a task on the event loop after a pause that grows with each retry, and ends with a new leader.
      *
      * @return false when the request has waited as long as it may; the task then does not run
      */
@@ -54,8 +56,13 @@ public final class LeaderWait {
         if (waitedMs >= waitMsMax) {
             return false;
         }
-        vertx.setTimer(Math.clamp(waitedMs / 2, PAUSE_MS_MIN, PAUSE_MS_MAX), timer -> task.run());
+        changes.await(shard, Math.clamp(waitedMs / 2, PAUSE_MS_MIN, PAUSE_MS_MAX), task);
         return true;
+    }
+
+    /** Like {@link #retry} for a leader that may only be paused. The wait has no limit of its own. */
+    void hold(Runnable task) {
+        changes.await(shard, HOLD_MS, task);
     }
 
     long nowNanos() {

@@ -59,6 +59,12 @@ public class Leaders {
                 : reported;
     }
 
+    /** Whether the local replica of a shard follows a leader whose heartbeat is overdue. */
+    boolean isSilent(int shard) {
+        Replica local = replicas.of(shard);
+        return local != null && !local.stopped() && local.group().isLeaderSilent() && !local.leaderNode().isEmpty();
+    }
+
     /** Name of the store at an API address; the address itself while the map does not have it. */
     String nameOf(String address) {
         for (StoreInfo store : map.state().stores()) {

@@ -144,6 +144,11 @@ final class ShardCall<Q, R> extends Deadlines.Entry {
         return true;
     }
 
+    /** Ends an attempt that has sent nothing, because the leader seems frozen. */
+    void hold() {
+        leaderWait.hold(this::attempt);
+    }
+
     /** Notes that another store has turned the pending requests away without executing any. */
     void turnedAway() {
         if (state != State.FINISHED) {

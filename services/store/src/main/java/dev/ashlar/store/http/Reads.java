@@ -47,6 +47,9 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 public class Reads {
+    /** Staleness from which a leader has probably lost its majority. */
+    private static final long LEADER_AGE_MS_MAX = 1_200;
+
     private static final Logger LOG = Logger.getLogger(Reads.class);
 
     private final Replicas replicas;
@@ -136,7 +139,7 @@ public class Reads {
         if (replica == null || (read.options().stale() && (!replica.votes() || replica.stopped()))) {
             return Optional.empty();
         }
-        if (read.options().stale()) {
+        if (read.options().stale() && !lacksOnlyTheLease(read, replica)) {
             stale(read, replica);
             return Optional.of(Future.succeededFuture(true));
         }
@@ -149,6 +152,12 @@ public class Reads {
         return read.isKey() && replica.mayAnswerReads()
                 ? Optional.of(afterBarrier(read, replica, () -> serveAsFollower(read, replica)))
                 : Optional.empty();
+    }
+
+    /** Whether a leader between two heartbeats must confirm its leadership to meet a small {@code max_staleness}. */
+    private static boolean lacksOnlyTheLease(Read read, Replica replica) {
+        long ageMs = replica.group().stalenessMs();
+        return replica.leads() && ageMs > read.options().maxStalenessMs() && ageMs < LEADER_AGE_MS_MAX;
     }
 
     private static Future<Boolean> afterBarrier(Read read, Replica replica, BooleanSupplier serve) {

@@ -265,7 +265,8 @@ public class StoreNode {
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
                                 .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format())),
-                        config.logReserve()),
+                        config.logReserve(),
+ config.fastFailover()),
                 response.logPosition(),
                 response.soleVoters());
         replicas.onSync(syncs::record);

@@ -18,7 +18,6 @@ import io.quarkus.runtime.StartupEvent;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.common.cluster.ReplicaCheck;
-import dev.ashlar.raft.Scope;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.kv.KvView;
@@ -88,7 +87,7 @@ public class IntegrityLoop {
     }
 
     private void proposeVerification(Replica replica) {
-        if (config.verifyEveryMs() == 0 || !replica.group().leaseValid(Scope.NONE)) {
+        if (config.verifyEveryMs() == 0 || !replica.leads()) {
             schedule.forget(replica.shard());
         } else if (schedule.takeDue(replica.shard(), System.nanoTime())) {
             replica.group().submit(new VerifyCommand());

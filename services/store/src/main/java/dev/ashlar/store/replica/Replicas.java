@@ -1,5 +1,6 @@
 package dev.ashlar.store.replica;
 
+import java.util.function.IntConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ public class Replicas {
     private volatile Optional<Thread> reopener = Optional.empty();
     private volatile Replica[] byShard = {};
     private volatile RaftHost host;
+    private volatile IntConsumer leaderListener = shard -> {};
     private volatile String nodeId = "";
     /** Why the migration of a shard waits, as this store has found while it led the shard. */
     private final Map<Integer, String> heldMigrations = new ConcurrentHashMap<>();
@@ -130,6 +132,11 @@ public class Replicas {
     /** Health of the engine; empty while there is no engine. */
     public Optional<Pulse> pulse() {
         return Optional.ofNullable(host).map(RaftHost::pulse);
+    }
+
+    /** See {@link RaftHost#onNewLeader}. May be called before {@link #start}. */
+    public void onNewLeader(IntConsumer listener) {
+        leaderListener = listener;
     }
 
     /** See {@link RaftHost#onSync}. To be called after {@link #start}. */
@@ -243,6 +250,7 @@ public class Replicas {
                 storage, found.stream().map(ReplicaDirectory::path).toList())) {
             RaftHost opened = storage.openHost(options);
             host = opened;
+            opened.onNewLeader(shard -> leaderListener.accept(shard));
             Set<Integer> outdated = outdated(opened, logPosition, soleVoters);
             for (int shard : opened.storedGroups()) {
                 if (outdated.contains(shard)) {

@@ -169,6 +169,52 @@ class LeaderClientTest {
     }
 
     @Test
+    void fullBatchesAndLargeWritesAreHeldForTheNextLeader() {
+        store.frozen = "a:1";
+        for (int i = 0; i < 3 * Batcher.FULL_REQUESTS; i++) {
+            store.send(i == 0 ? "big" : "put");
+        }
+        store.pass(1_510);
+        assertThat(sent).isEmpty();
+
+        store.leader = "b:1";
+        store.changes.wake(0);
+        store.pass(0);
+        for (int i = 0; i < sent.size(); i++) {
+            sent.get(i).succeed();
+        }
+
+        assertThat(store.openDeadlines()).isZero();
+        store.pass(PAUSE_MS);
+        assertThat(sent).allMatch(message -> message.address().equals("b:1"));
+        assertThat(sent.stream().flatMap(message -> message.requests().stream())).hasSize(3 * Batcher.FULL_REQUESTS);
+    }
+
+    @Test
+    void aHeldWriteGoesToALeaderThatRespondsAgain() {
+        store.frozen = "a:1";
+        Future<Result<String>> result = store.send("put");
+        store.pass(5_000);
+
+        store.frozen = "nobody";
+        store.pass(PAUSE_MS);
+        sent.getLast().succeed();
+
+        assertThat(result.result()).isEqualTo(new Result.Served<>("put", "a"));
+    }
+
+    @Test
+    void aWriteThatIsHeldUntilItsDeadlineHasChangedNothing() {
+        store.frozen = "a:1";
+        Future<Result<String>> result = store.send("put");
+
+        store.pass(Limits.WRITE_TIMEOUT_MS);
+
+        assertThat(result.result()).isEqualTo(new Result.Failed<>(Failure.expired(0)));
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
     void aFaultyCallerDoesNotCostOthersTheirResults() {
         fillWindow();
         store.send("faulty").onSuccess(result -> {

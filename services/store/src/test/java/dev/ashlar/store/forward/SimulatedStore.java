@@ -1,5 +1,6 @@
 package dev.ashlar.store.forward;
 
+import io.vertx.core.Context;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,6 +65,8 @@ final class SimulatedStore implements Protocol<String, String> {
 
     final List<Sent> sent = new ArrayList<>();
     final LeaderClient client;
+    final LeaderChanges changes;
+    String frozen = "nobody";
     String leader = "a:1";
     Function<List<String>, Optional<Future<List<Result<String>>>>> here = _ -> Optional.empty();
 
@@ -74,18 +77,28 @@ final class SimulatedStore implements Protocol<String, String> {
     private long scheduled;
 
     SimulatedStore() {
+        Object loop = Proxy.newProxyInstance(
+                Context.class.getClassLoader(),
+                new Class<?>[] {Context.class},
+                (_, _, arguments) -> schedule(0, (Handler<?>) arguments[0]));
         Vertx vertx = (Vertx) Proxy.newProxyInstance(
                 Vertx.class.getClassLoader(),
                 new Class<?>[] {Vertx.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "runOnContext" -> schedule(0, (Handler<?>) arguments[0]);
-                    case "setTimer" -> schedule((Long) arguments[0], (Handler<?>) arguments[1]);
+                    case "getOrCreateContext" -> loop;
+                    case "setTimer" -> setTimer((Long) arguments[0], arguments[1]);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         Forwarder network = new Forwarder(vertx, null, null, (Budget) null) {
             @Override
             public String leaderOf(int shard) {
                 return leader;
+            }
+
+            @Override
+            boolean isFrozen(int shard, String address) {
+                return address.equals(frozen);
             }
 
             @Override
@@ -104,11 +117,18 @@ final class SimulatedStore implements Protocol<String, String> {
                 deadlines.add(entry, nowNanos);
             }
         };
-        client = new LeaderClient(vertx, network, ofLoop, new SimpleMeterRegistry(), this::nowNanos);
+        changes = new LeaderChanges(vertx);
+        client = new LeaderClient(vertx, network, changes, ofLoop, new SimpleMeterRegistry(), this::nowNanos);
     }
 
     private long nowNanos() {
         return TimeUnit.MILLISECONDS.toNanos(nowMs);
+    }
+
+    @SuppressWarnings("unchecked")
+    private long setTimer(long afterMs, Object handler) {
+        long timer = scheduled + 1;
+        return schedule(afterMs, _ -> ((Handler<Long>) handler).handle(timer));
     }
 
     private long schedule(long afterMs, Handler<?> handler) {

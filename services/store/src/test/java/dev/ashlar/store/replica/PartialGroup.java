@@ -24,6 +24,11 @@ public interface PartialGroup extends ReplicatedGroup {
     }
 
     @Override
+    default boolean isLeaderSilent() {
+        return false;
+    }
+
+    @Override
     default boolean leaseValid(int scope) {
         return false;
     }

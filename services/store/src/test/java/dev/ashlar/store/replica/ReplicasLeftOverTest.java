@@ -34,7 +34,7 @@ class ReplicasLeftOverTest {
         Files.writeString(data.resolve("shards/3-7/000012.sst"), "data");
         replicas.start(
                 new Storage(),
-                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false));
+                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false, true));
     }
 
     @AfterEach

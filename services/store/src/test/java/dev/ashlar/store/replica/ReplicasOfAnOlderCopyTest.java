@@ -58,7 +58,7 @@ class ReplicasOfAnOlderCopyTest {
     private void start(long logPosition, Map<Integer, Long> soleVoters) throws IOException {
         replicas.start(
                 new Storage(),
-                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false),
+                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false, true),
                 logPosition,
                 soleVoters);
     }

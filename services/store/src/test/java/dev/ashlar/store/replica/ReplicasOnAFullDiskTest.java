@@ -99,7 +99,7 @@ class ReplicasOnAFullDiskTest {
     private void start() throws IOException {
         replicas.start(
                 new Storage(),
-                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false));
+                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false, true));
     }
 
     private static <T> T untouched(Class<T> type) {

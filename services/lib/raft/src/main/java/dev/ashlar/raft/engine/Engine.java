@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import java.util.function.IntConsumer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -89,6 +90,7 @@ final class Engine {
 
     private long nowNanos;
     private volatile LongConsumer syncListener = nanos -> {};
+    private volatile IntConsumer leaderListener = group -> {};
     private long syncNumber = 1;
     private boolean syncing;
     /** Start of the running sync, on {@link #awakeClock}. */
@@ -158,7 +160,15 @@ final class Engine {
         syncListener = listener;
     }
 
+    void onNewLeader(IntConsumer listener) {
+        leaderListener = listener;
+    }
+
     // ---- engine thread
+
+    void newLeader(int group) {
+        leaderListener.accept(group);
+    }
 
     /** Runs one turn. Returns the nanoseconds until the next turn is due, unless a task is posted before. */
     long turn() {

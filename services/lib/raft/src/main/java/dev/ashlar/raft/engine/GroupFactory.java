@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -219,6 +220,7 @@ final class GroupFactory {
         RaftReplica group =
                 new RaftReplica(id, local, engine, state, log, port, timing, promise, receiver, applyThread);
         port.bind(group);
+        LongSupplier awake = engine.awakeClock();
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(id)
                 .setConfig(timing.config(snapshotEvery))
@@ -233,7 +235,7 @@ final class GroupFactory {
                     }
                 })
                 .setRandom(engine.random())
-                .setClock(timing.clock(engine.awakeClock()));
+                .setClock(timing.clock(() -> awake.getAsLong() + group.failover().skippedNanos()));
         return new Parts(group, builder);
     }
 

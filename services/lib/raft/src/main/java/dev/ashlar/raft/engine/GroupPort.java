@@ -75,7 +75,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     private final PeerTransport peers;
     private final AppendFlow flow;
     private final long noVotesUntilNanos;
-    private final Map<RaftEndpoint, Long> peerClocks = new HashMap<>();
+    private final Map<RaftEndpoint, PeerClock> peerClocks = new HashMap<>();
     private final Set<RaftEndpoint> awaitingCommitIndex = new LinkedHashSet<>();
     private RaftReplica owner;
     private boolean commitIndexScheduled;
@@ -133,7 +133,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
 
     /** Records the clock of a peer from its response; the next request to the peer echoes it. */
     void answered(RaftEndpoint peer, long sentNanos) {
-        peerClocks.put(peer, sentNanos);
+        peerClocks.computeIfAbsent(peer, _ -> new PeerClock()).received(sentNanos, engine.now());
     }
 
     /** Handles a message. Messages sent meanwhile are responses to it and echo its send time. */
@@ -323,7 +323,8 @@ final class GroupPort implements RaftNodeExecutor, Transport {
      * committed.
      */
     private long echoOfLeader(RaftEndpoint target) {
-        return owner.leadership().isConfirmed(engine.clockNanos()) ? peerClocks.getOrDefault(target, 0L) : 0;
+        PeerClock clock = peerClocks.get(target);
+        return clock == null ? 0 : clock.echo(owner.leadership());
     }
 
     /**
@@ -378,6 +379,10 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     @Override
     public boolean isReachable(RaftEndpoint endpoint) {
         return peers.isReachable(Endpoint.memberOf(endpoint).nodeId());
+    }
+
+    boolean knowsLeaseRenewal(RaftEndpoint endpoint) {
+        return peers.knowsLeaseRenewal(Endpoint.memberOf(endpoint).nodeId());
     }
 
     /** Whether a replica can be asked for the read index. */

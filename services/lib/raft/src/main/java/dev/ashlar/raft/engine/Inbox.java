@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.wire.LeaseRenewal;
+import dev.ashlar.raft.transport.PeerPromise;
 import java.util.List;
 
 import io.microraft.RaftEndpoint;
@@ -29,7 +31,8 @@ import dev.ashlar.raft.wire.ReadIndex;
  *   <li>Passes an offered snapshot to {@link SnapshotFetcher} first, which holds it back until the files have arrived.
  *   <li>Removes the entries for which the disk has no space from a request, and passes on the rest (S9). A full
  *       backlog of the {@link Applier} has the same effect, and so has the limit of a {@link Witness}.
- *   <li>{@link FollowerReads} handles questions for the read index and their answers.
+ *   <li>{@link FollowerReads} handles questions for the read index and their answers, and {@link LeaseRenewals} the
+ *       renewals.
  *   <li>MicroRaft handles every other message; its response echoes the send time of the message.
  * </ol>
  *
@@ -61,7 +64,7 @@ final class Inbox {
         this.stalledLeader = new StalledLeader(timing);
     }
 
-    void receive(Envelope envelope, RaftMessage message, long promiseNanos) {
+    void receive(Envelope envelope, RaftMessage message, PeerPromise promise) {
         if (group.isStopped()
                 || envelope.toReplica() != group.local().replicaId()
                 || port.isElectionBlocked(message)
@@ -71,6 +74,12 @@ final class Inbox {
         }
         engine.touch(group);
         RaftState raft = group.node().state();
+        long promiseNanos = promise.voteNanos();
+        if (message instanceof AppendEntriesRequest
+                || message instanceof InstallSnapshotRequest
+                || (message instanceof LeaseRenewal renewal && !renewal.isResponse())) {
+            group.failover().heard(message, promise);
+        }
         RaftMessage handled = message;
         switch (message) {
             case AppendEntriesRequest request -> {
@@ -114,6 +123,14 @@ final class Inbox {
             }
             case TriggerLeaderElectionRequest _
             when group.witness().isPresent() -> {
+                return;
+            }
+            case LeaseRenewal renewal -> {
+                if (renewal.isResponse()) {
+                    group.leadership().renewed(renewal.sender(), renewal.term(), envelope.echoNanos(), promiseNanos);
+                } else if (!stalledLeader.isIgnored(engine.now())) {
+                    group.renewals().requested(renewal, envelope.sentNanos());
+                }
                 return;
             }
             case ReadIndex.Question question -> {

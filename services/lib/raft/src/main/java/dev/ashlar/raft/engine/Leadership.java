@@ -56,7 +56,7 @@ final class Leadership {
     Leadership(Timing timing, VotePromise promise, FollowerTimeout followerTimeout, Runnable transferEnded) {
         this.timing = timing;
         this.followerTimeout = followerTimeout;
-        this.lease = new Lease(promise.nanos());
+        this.lease = new Lease(promise);
         this.transferEnded = transferEnded;
     }
 
@@ -70,6 +70,16 @@ final class Leadership {
     /** Whether no other replica can be the leader now. */
     boolean leaseValid(long nowNanos) {
         return lease.valid(nowNanos);
+    }
+
+    /** See {@link Lease#needsRenewal}. Any thread. */
+    boolean leaseNeedsRenewal(long nowNanos) {
+        return lease.needsRenewal(nowNanos);
+    }
+
+    /** Records the response to a lease renewal, which does not show that the voter can take over. */
+    void renewed(RaftEndpoint from, int term, long sentNanos, long promiseNanos) {
+        lease.acknowledged(from, term, sentNanos, promiseNanos);
     }
 
     /**

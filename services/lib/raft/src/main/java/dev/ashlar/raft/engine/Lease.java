@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -7,7 +8,6 @@ import java.util.Map;
 
 import io.microraft.RaftEndpoint;
 
-import dev.ashlar.raft.transport.PeerHandler;
 
 /**
  * Leader lease: the time until which no other replica can become leader, so that local reads are linearizable (S2).
@@ -18,17 +18,23 @@ import dev.ashlar.raft.transport.PeerHandler;
  *       the receipt, which is later than the send time.
  *   <li>A response supports the lease for 0.8 of that promise from the echoed time, which allows clock rates to differ
  *       by a quarter. The lease lasts while a majority of the voters supports it, the leader included.
+ *   <li>A short lease counts only the short part of each promise, so that voters may begin a {@link FastFailover}.
  *   <li>The lease is valid only after an entry of the leader's own term has been applied, and not from the moment a
  *       leadership transfer is tried, because a transfer lets voters vote before the timeout. After a failed transfer
  *       the message that triggers the election may still arrive late, so the lease stays suspended until the target
  *       would ignore it.
  * </ol>
  *
- * <p>{@link #valid} and {@link #ageMs} are called from any thread, everything else on the engine thread. The idea is
+ * <p>{@link #valid}, {@link #needsRenewal} and {@link #ageMs} are called from any thread, everything else on the engine thread. The idea is
  * from Ongaro's dissertation, §6.4.1; the echoed send time makes the lease independent of the network delay.
  */
 final class Lease {
-    private final long ownPromiseNanos;
+    /** Reads near the end of the lease that cause a renewal. A lone read is unlikely to have a successor. */
+    private static final int READS_FOR_RENEWAL = 2;
+
+    private final VotePromise own;
+    private final long ownSupportNanos;
+    private final AtomicInteger lateReads = new AtomicInteger();
     /** For each voter, the time until which it supports the lease. */
     private final Map<RaftEndpoint, Long> acknowledged = new HashMap<>();
 
@@ -41,18 +47,27 @@ final class Lease {
     /** Like {@link #untilNanos}, but also extended while the lease is suspended. */
     private volatile long confirmedUntilNanos = Long.MIN_VALUE;
 
-    Lease(long ownPromiseNanos) {
-        this.ownPromiseNanos = ownPromiseNanos;
+    Lease(VotePromise own) {
+        this.own = own;
+        this.ownSupportNanos = supportNanos(own.nanos());
     }
 
     /** For how long a promise supports the lease. A longer one than the leader's own would make {@link #ageMs} wrong. */
     private long supportNanos(long promiseNanos) {
-        long stated = promiseNanos == PeerHandler.NO_PROMISE ? VotePromise.DEFAULT_NANOS : promiseNanos;
-        return Math.min(stated, ownPromiseNanos) / 10 * 8;
+        long stated = promiseNanos == 0 ? VotePromise.DEFAULT_NANOS : promiseNanos;
+        long promised = Math.min(stated, own.nanos());
+        return (own.shortLease() ? VotePromise.shortNanos(promised) : promised) / 10 * 8;
     }
 
     boolean valid(long nowNanos) {
         return nowNanos < untilNanos;
+    }
+
+    /** Records a read. Returns true once for each extension, when reads arrive after half of the lease. */
+    boolean needsRenewal(long nowNanos) {
+        return nowNanos + ownSupportNanos / 2 > untilNanos
+                && lateReads.get() < READS_FOR_RENEWAL
+                && lateReads.incrementAndGet() == READS_FOR_RENEWAL;
     }
 
     /**
@@ -71,7 +86,7 @@ final class Lease {
         long until = confirmedUntilNanos;
         return until == Long.MIN_VALUE
                 ? Long.MAX_VALUE
-                : Math.max(0, (nowNanos - until + supportNanos(ownPromiseNanos)) / 1_000_000);
+                : Math.max(0, (nowNanos - until + ownSupportNanos) / 1_000_000);
     }
 
     int term() {
@@ -135,14 +150,16 @@ final class Lease {
             }
         }
         if (localVotes) {
-            times[known++] = nowNanos + supportNanos(ownPromiseNanos);
+            // Nobody can replace a sole voter, so its lease outlasts the heartbeat period.
+            times[known++] = nowNanos + (otherVoters.isEmpty() ? own.nanos() / 10 * 8 : ownSupportNanos);
         }
         int majority = times.length / 2 + 1;
         if (known >= majority) {
             Arrays.sort(times, 0, known);
             confirmedUntilNanos = times[known - majority];
-            if (state == State.OPEN) {
+            if (state == State.OPEN && untilNanos != confirmedUntilNanos) {
                 untilNanos = confirmedUntilNanos;
+                lateReads.set(0);
             }
         }
     }

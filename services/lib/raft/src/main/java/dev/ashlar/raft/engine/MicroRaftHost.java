@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.transport.PeerPromise;
+import java.util.function.IntConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,7 +73,7 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     private MicroRaftHost(Vertx vertx, HostOptions options, SharedLog log, boolean allEntriesHeavy) throws IOException {
         this.options = options;
         this.timing = new Timing(options.heartbeatMs(), options.electionMs());
-        this.promise = VotePromise.open(options.dataDir(), timing);
+        this.promise = VotePromise.open(options.dataDir(), timing, options.fastFailover());
         this.log = log;
         this.stored = new HashMap<>(log.groups());
         stored.forEach((group, found) -> replicas.put(group, found.local().replicaId()));
@@ -275,18 +277,23 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     }
 
     @Override
-    public long votePromiseNanos() {
-        return promise.nanos();
+    public void onNewLeader(IntConsumer listener) {
+        engine.onNewLeader(listener);
     }
 
     @Override
-    public void onFrame(String fromNodeId, long votePromiseNanos, byte[] frame) {
+    public PeerPromise promise() {
+        return promise.stated();
+    }
+
+    @Override
+    public void onFrame(String fromNodeId, PeerPromise ofSender, byte[] frame) {
         try {
             Envelope envelope = Codec.envelope(frame);
             RaftReplica group = running.get(envelope.group());
             if (group != null && !engine.blocked()) {
                 var message = codec.decode(fromNodeId, frame);
-                engine.post(() -> group.receive(envelope, message, votePromiseNanos));
+                engine.post(() -> group.receive(envelope, message, ofSender));
             }
         } catch (WireException e) {
             LOG.warn("dropped a malformed frame of {} bytes from {}: {}", frame.length, fromNodeId, e.getMessage());
@@ -297,6 +304,13 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     public void onReachable(String nodeId) {
         if (!running.isEmpty()) {
             engine.post(() -> engine.groups().forEach(group -> group.reachable(nodeId)));
+        }
+    }
+
+    @Override
+    public void onUnreachable(String nodeId) {
+        if (!running.isEmpty() && !engine.blocked()) {
+            engine.post(() -> engine.groups().forEach(group -> group.failover().unreachable(nodeId)));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.transport.PeerPromise;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     private final SnapshotFetcher snapshots;
     private final Timing timing;
     private final Leadership leadership;
+    private final LeaseRenewals renewals;
+    private final FastFailover failover;
     private final OwnCopy ownCopy;
     private final DiskHandOver diskHandOver;
     private final LinkHandOver linkHandOver;
@@ -91,6 +94,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         this.snapshots = snapshots;
         this.timing = timing;
         this.leadership = new Leadership(timing, promise, engine.followerTimeout(), this::transferEnded);
+        this.renewals = new LeaseRenewals(engine, this, port, promise);
+        this.failover = new FastFailover(engine, this, timing, promise);
         this.ownCopy = new OwnCopy(leadership);
         this.damageHandOver = new DamageHandOver(this, timing);
         this.diskHandOver = new DiskHandOver(engine, leadership);
@@ -146,6 +151,14 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     Leadership leadership() {
         return leadership;
+    }
+
+    LeaseRenewals renewals() {
+        return renewals;
+    }
+
+    FastFailover failover() {
+        return failover;
     }
 
     OwnCopy ownCopy() {
@@ -206,7 +219,21 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     @Override
     public boolean leaseValid(int scope) {
-        return answersReads(engine.clockNanos()) && applier.visibility().isCurrent(scope);
+        long now = engine.clockNanos();
+        if (leadership.leaseNeedsRenewal(now)) {
+            engine.post(renewals::request);
+        }
+        return leaseCovers(scope, now);
+    }
+
+    /** Like {@link #leaseValid}, but causes no renewal. */
+    boolean leaseCovers(int scope, long nowNanos) {
+        return answersReads(nowNanos) && applier.visibility().isCurrent(scope);
+    }
+
+    @Override
+    public boolean isLeaderSilent() {
+        return failover.isLeaderSilent();
     }
 
     /** While a full disk blocks the engine, followers may have applied entries that this state has not written. */
@@ -300,8 +327,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
     // ---- engine thread: peers
 
     /** Handles a message for this replica, whose sender has stated this {@link VotePromise}. */
-    void receive(Envelope envelope, RaftMessage message, long promiseNanos) {
-        inbox.receive(envelope, message, promiseNanos);
+    void receive(Envelope envelope, RaftMessage message, PeerPromise promise) {
+        inbox.receive(envelope, message, promise);
     }
 
     /** Called when the connection to a peer is up. */
@@ -622,6 +649,10 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         if (role == GroupStatus.Role.LEADER && witness.isPresent()) {
             role = GroupStatus.Role.FOLLOWER; // It only passes on its log, and must attract no requests.
         }
+        long leaderChanges = status.leaderChanges();
         status.publish(role, raft, applier.visibility().index(), engine.now(), now);
+        if (status.leaderChanges() != leaderChanges) {
+            engine.newLeader(id);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.impl.state.RaftState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,7 @@ import dev.ashlar.raft.Scope;
  *       Later reads wait for the next query: responses older than a read do not show who is the leader now (S2).
  *   <li>At the end of that turn the reads continue, except those whose scope waits for the apply thread. They fail if the
  *       replica has stopped meanwhile, because MicroRaft counts entries as applied even after the state has failed.
+ *   <li>A query waits for the entries in flight. The lease is then renewed too, and confirms all reads if it is faster.
  * </ol>
  *
  * <p>Engine thread only; the callbacks run there as well.
@@ -36,7 +38,12 @@ final class ReadBarriers {
     private final RaftReplica group;
     private final Queue<Confirmed> confirmed = new PriorityQueue<>(Comparator.comparingLong(Confirmed::index));
     private List<Read> waiting = new ArrayList<>();
+
+    /** The reads of the running query that no renewed lease has confirmed. */
+    private List<Read> queried = new ArrayList<>();
+
     private boolean querying;
+    private boolean renewing;
 
     private record Read(int scope, Runnable ready, Consumer<Command.Failure> failed) {}
 
@@ -50,6 +57,11 @@ final class ReadBarriers {
 
     void add(int scope, Runnable ready, Consumer<Command.Failure> failed) {
         waiting.add(new Read(scope, ready, failed));
+        RaftState raft = group.node().state();
+        if (raft.commitIndex() < raft.log().lastLogOrSnapshotIndex()) {
+            renewing = true;
+            group.renewals().request();
+        }
         query();
     }
 
@@ -64,6 +76,7 @@ final class ReadBarriers {
             fail(reads);
             return;
         }
+        queried = reads;
         querying = true;
         group.node()
                 .query(NoOp.INSTANCE, QueryPolicy.LINEARIZABLE, Optional.empty(), Optional.empty())
@@ -82,7 +95,7 @@ final class ReadBarriers {
         if (!group.applies()) {
             fail(reads);
         } else {
-            reads.forEach(this::awaitState);
+            drain(reads).forEach(this::awaitState);
         }
         if (!waiting.isEmpty()) {
             engine.post(this::query);
@@ -103,6 +116,11 @@ final class ReadBarriers {
 
     /** Continues the reads whose index has become visible. */
     void endTurn(long visibleIndex) {
+        if (renewing && group.leaseCovers(Scope.NONE, engine.clockNanos())) {
+            renewing = false;
+            drain(queried).forEach(this::awaitState);
+            drain(waiting).forEach(this::awaitState);
+        }
         while (!confirmed.isEmpty() && confirmed.element().index <= visibleIndex) {
             confirmed.remove().read.ready.run();
         }
@@ -125,6 +143,12 @@ final class ReadBarriers {
     }
 
     private static void fail(List<Read> reads) {
-        reads.forEach(read -> read.failed.accept(Command.Failure.NOT_LEADER));
+        drain(reads).forEach(read -> read.failed.accept(Command.Failure.NOT_LEADER));
+    }
+
+    private static List<Read> drain(List<Read> reads) {
+        List<Read> taken = List.copyOf(reads);
+        reads.clear();
+        return taken;
     }
 }

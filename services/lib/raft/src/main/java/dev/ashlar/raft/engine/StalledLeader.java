@@ -47,6 +47,10 @@ final class StalledLeader {
             progressNanos = nowNanos;
             challengedUntilNanos = Long.MIN_VALUE;
         }
+        return isIgnored(nowNanos);
+    }
+
+    boolean isIgnored(long nowNanos) {
         return nowNanos < challengedUntilNanos;
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.transport.PeerPromise;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,18 +22,28 @@ import dev.ashlar.common.disk.DurableFile;
  *
  * @param nanos the promise of this process: its election timeout, or less if that could not be recorded
  * @param inheritedNanos the longest promise of an earlier process that may still be running at the start
+ * @param shortLease whether the leaders of this process rely only on the {@linkplain #shortNanos short promise}
  */
-record VotePromise(Path file, long nanos, long inheritedNanos) {
+record VotePromise(Path file, long nanos, long inheritedNanos, boolean shortLease) {
     /** The default election timeout of the releases that state no promise. */
     static final long DEFAULT_NANOS = 1_500_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(VotePromise.class);
 
-    static VotePromise open(Path dataDir, Timing timing) throws IOException {
+    static VotePromise open(Path dataDir, Timing timing, boolean shortLease) throws IOException {
         Path file = dataDir.resolve("vote-promise");
         long inherited = read(file);
         long wanted = timing.electionTimeoutNanos();
-        return new VotePromise(file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited);
+        return new VotePromise(file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited, shortLease);
+    }
+
+    /** The part of a promise that also holds in a {@link FastFailover}: 200 ms of 1.5 s. Peers rely on this ratio. */
+    static long shortNanos(long promiseNanos) {
+        return promiseNanos / 15 * 2;
+    }
+
+    PeerPromise stated() {
+        return new PeerPromise(nanos, shortLease);
     }
 
     /** Spares the next process the wait for the inherited promise, which must have expired. Blocks on the disk. */

@@ -99,7 +99,7 @@ final class Dialer {
                 local.incarnation().get(),
                 nodeId,
                 local.options().security().proof().get(),
-                local.handler().votePromiseNanos()))));
+                local.handler().promise()))));
     }
 
     private void check(Handshake.Answer answer, String nodeId, HandshakeReader reader) throws IOException {

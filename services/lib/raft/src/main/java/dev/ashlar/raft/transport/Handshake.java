@@ -17,11 +17,14 @@ final class Handshake {
      * Minor protocol version. Peers with different ones are compatible: the newer version only adds or omits what the
      * other does not need.
      */
-    static final int MINOR = 3;
+    static final int MINOR = 4;
     /** First minor version whose snapshot requests may list the files that the receiver already has. */
     static final int MINOR_WITH_HELD_FILES = 1;
     /** First minor version that answers a follower's question for the read index. */
     static final int MINOR_WITH_READ_INDEX = 2;
+
+    /** First minor version that responds to a lease renewal. */
+    static final int MINOR_WITH_LEASE_RENEWAL = 4;
 
     static final int PREFIX_BYTES = 14;
 
@@ -50,7 +53,7 @@ final class Handshake {
      *
      * @param toNodeId the intended peer, since its address may have been reused by another process
      * @param proof see {@link dev.ashlar.raft.PeerSecurity}. Older versions neither write nor read it
-     * @param votePromiseNanos see {@link PeerHandler#votePromiseNanos}. Minor versions below 3 neither write nor read it
+     * @param promise minor versions below 3 neither write nor read it
      */
     record Hello(
             Purpose purpose,
@@ -59,7 +62,7 @@ final class Handshake {
             long incarnation,
             String toNodeId,
             String proof,
-            long votePromiseNanos) {}
+            PeerPromise promise) {}
 
     /**
      * Response of the accepting process.
@@ -79,7 +82,7 @@ final class Handshake {
         putText(body, hello.fromNodeId);
         putText(body, hello.toNodeId);
         putText(body, hello.proof);
-        body.putLong(hello.votePromiseNanos);
+        body.putLong(hello.promise.voteNanos()).put((byte) (hello.promise.shortLease() ? 1 : 0));
         return envelope(body.flip());
     }
 
@@ -102,7 +105,7 @@ final class Handshake {
                     incarnation,
                     getText(body),
                     body.hasRemaining() ? getText(body) : "",
-                    body.hasRemaining() ? body.getLong() : PeerHandler.NO_PROMISE);
+                    body.hasRemaining() ? new PeerPromise(body.getLong(), body.hasRemaining() && body.get() == 1) : PeerPromise.NONE);
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }

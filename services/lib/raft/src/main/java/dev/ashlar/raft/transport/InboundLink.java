@@ -11,7 +11,7 @@ final class InboundLink implements FrameReader.Sink {
 
     final String nodeId;
     final long incarnation;
-    private final long votePromiseNanos;
+    private final PeerPromise promise;
     private final NetSocket socket;
     private final Local local;
     private final FrameReader reader = new FrameReader(this);
@@ -23,7 +23,7 @@ final class InboundLink implements FrameReader.Sink {
         this.socket = socket;
         this.nodeId = hello.fromNodeId();
         this.incarnation = hello.incarnation();
-        this.votePromiseNanos = hello.votePromiseNanos();
+        this.promise = hello.promise();
     }
 
     void received(Buffer part) {
@@ -48,7 +48,7 @@ final class InboundLink implements FrameReader.Sink {
         }
         local.counters().framesReceived.increment();
         try {
-            local.handler().onFrame(nodeId, votePromiseNanos, payload);
+            local.handler().onFrame(nodeId, promise, payload);
         } catch (RuntimeException e) {
             LOG.error("cannot handle a frame of {} bytes from {}", payload.length, nodeId, e);
         }

@@ -118,6 +118,7 @@ final class OutboundPeer {
             } else if (opened.failed()) {
                 local.counters().connectsFailed.increment();
                 down(opened.cause().getMessage());
+                local.handler().onUnreachable(nodeId);
             } else {
                 up(opened.result());
             }
@@ -137,6 +138,7 @@ final class OutboundPeer {
         socket.closeHandler(_ -> {
             // An abandoned connection closes when its remaining data is lost, possibly after the next connection is up.
             if (state == State.UP && socket == opened) {
+                wanted = true; // A follower sends nothing by itself, and must learn whether its leader has crashed.
                 down("connection lost");
             }
         });

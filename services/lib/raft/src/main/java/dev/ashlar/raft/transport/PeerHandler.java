@@ -6,25 +6,25 @@ import dev.ashlar.raft.SnapshotFiles;
 
 /** Handles the messages and requests of peers. */
 public interface PeerHandler {
-    /** Stands for the vote promise of a peer whose version states none. */
-    long NO_PROMISE = 0;
-
-    /** For how long this process withholds its vote after a leader's request. Each handshake states it. Any thread. */
-    long votePromiseNanos();
+    /** What this process states in each handshake. Any thread. */
+    PeerPromise promise();
 
     /**
      * Handles a frame. Called on the event loop of the transport, in the order in which the peer sent its frames. Must
      * not block or throw. The callee owns the array.
      *
-     * @param votePromiseNanos the promise of the process that sent this frame, or {@link #NO_PROMISE}
+     * @param promise what the process that sent this frame has stated
      */
-    void onFrame(String fromNodeId, long votePromiseNanos, byte[] frame);
+    void onFrame(String fromNodeId, PeerPromise promise, byte[] frame);
 
     /**
      * Called when a connection to a peer is up, after the first dial and after each reconnect. Runs on the event loop
      * of the transport; must not block.
      */
     void onReachable(String nodeId);
+
+    /** Like {@link #onReachable}, after each failed dial. A connection that the peer closes is always dialled again. */
+    void onUnreachable(String nodeId);
 
     /**
      * Opens a snapshot of a group for a peer. Called on a thread that may block. The transport closes the snapshot

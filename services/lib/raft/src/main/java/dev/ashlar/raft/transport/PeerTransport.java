@@ -39,6 +39,9 @@ public interface PeerTransport extends AutoCloseable {
      */
     boolean knowsReadIndex(String nodeId);
 
+    /** Whether the connection to a peer is up, and its version responds to a lease renewal. */
+    boolean knowsLeaseRenewal(String nodeId);
+
     /**
      * Streams a snapshot of a group from a peer into a directory, without the files that the directory already has. Any
      * thread.

@@ -232,8 +232,17 @@ public final class TcpTransport implements PeerTransport {
 
     @Override
     public boolean knowsReadIndex(String nodeId) {
+        return speaks(nodeId, Handshake.MINOR_WITH_READ_INDEX);
+    }
+
+    @Override
+    public boolean knowsLeaseRenewal(String nodeId) {
+        return speaks(nodeId, Handshake.MINOR_WITH_LEASE_RENEWAL);
+    }
+
+    private boolean speaks(String nodeId, int minorVersion) {
         OutboundPeer peer = peers.get(nodeId);
-        return peer != null && peer.isUp() && peer.minorVersion() >= Handshake.MINOR_WITH_READ_INDEX;
+        return peer != null && peer.isUp() && peer.minorVersion() >= minorVersion;
     }
 
     @Override

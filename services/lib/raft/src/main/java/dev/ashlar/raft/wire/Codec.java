@@ -53,6 +53,11 @@ public final class Codec {
 
     private static final int READ_INDEX_ANSWER = 12;
 
+    /** Sent only to processes that know it: see {@code PeerTransport.knowsLeaseRenewal}. */
+    private static final int LEASE_RENEWAL = 13;
+
+    private static final int LEASE_RENEWED = 14;
+
     private final RaftModelFactory models;
 
     public Codec(RaftModelFactory models) {
@@ -106,6 +111,7 @@ public final class Codec {
                         .putInt(m.getRequestedSnapshotChunkIndex())
                         .putLong(m.getQuerySequenceNumber())
                         .putLong(m.getFlowControlSequenceNumber());
+            case LeaseRenewal m -> out.put(m.isResponse() ? LEASE_RENEWED : LEASE_RENEWAL).putInt(m.term());
             case ReadIndex.Question m -> out.put(READ_INDEX).putInt(m.term()).putLong(m.askedNanos());
             case ReadIndex.Answer m ->
                 out.put(READ_INDEX_ANSWER)
@@ -239,6 +245,7 @@ public final class Codec {
                         .setQuerySequenceNumber(in.getNonNegative())
                         .setFlowControlSequenceNumber(in.getNonNegative())
                         .build();
+            case LEASE_RENEWAL, LEASE_RENEWED -> new LeaseRenewal(group, sender, term, kind == LEASE_RENEWED);
             case READ_INDEX -> new ReadIndex.Question(group, sender, term, in.getLong());
             case READ_INDEX_ANSWER -> new ReadIndex.Answer(group, sender, term, in.getLong(), in.getNonNegative());
             default -> throw new WireException("unknown message " + kind);

@@ -40,7 +40,7 @@ class ApplierTest extends SimClusterTest {
         cluster.world.runFor(6 * SECOND);
 
         assertThat(outcomes).containsExactly("quiet read");
-        assertThat(leader.group(0).leaseValid(quiet)).isTrue();
+        assertThat(leader.afterReads(0).leaseValid(quiet)).isTrue();
         assertThat(leader.group(0).leaseValid(busy)).isFalse();
         assertThat(leader.group(0).leaseValid(Scope.ALL)).isFalse();
 
@@ -61,12 +61,12 @@ class ApplierTest extends SimClusterTest {
         cluster.world.runFor(3 * SECOND);
 
         assertThat(leader.group(0).stalenessMs(busy)).isBetween(3_000L, 4_000L);
-        assertThat(leader.group(0).stalenessMs(SimState.scopeOf(HEAVY + 1))).isZero();
+        assertThat(leader.afterReads(0).stalenessMs(SimState.scopeOf(HEAVY + 1))).isZero();
 
         leader.applyThread().hangs(false);
         cluster.world.runFor(SECOND);
 
-        assertThat(leader.group(0).stalenessMs(busy)).isZero();
+        assertThat(leader.afterReads(0).stalenessMs(busy)).isZero();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.transport.PeerPromise;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,7 +46,7 @@ class FreshnessTest extends SimClusterTest {
                         .setQuerySequenceNumber(0)
                         .setFlowControlSequenceNumber(0)
                         .build(),
-                VotePromise.DEFAULT_NANOS);
+                PeerPromise.NONE);
         cluster.world.runFor(10 * SECOND);
         assertThat(group.stalenessMs()).isGreaterThan(5_000);
     }

@@ -34,7 +34,7 @@ class FullDiskOfAStateTest extends SimClusterTest {
         cluster.startAll();
         cluster.world.runFor(4 * SECOND);
         SimNode leader = cluster.leader(0).orElseThrow();
-        assertThat(leader.group(0).leaseValid()).isTrue();
+        assertThat(leader.afterReads(0).leaseValid()).isTrue();
 
         leader.state(0).diskFull(true);
         cluster.submit(0);
@@ -43,6 +43,6 @@ class FullDiskOfAStateTest extends SimClusterTest {
 
         leader.state(0).diskFull(false);
         cluster.world.runFor(200 * MS);
-        assertThat(leader.group(0).leaseValid()).isTrue();
+        assertThat(leader.afterReads(0).leaseValid()).isTrue();
     }
 }

@@ -224,7 +224,7 @@ class HostsOnLoopbackTest {
                         1_000,
                         4 << 20,
                         1 << 20,
-                        1 << 20, PeerSecurity.NONE, false));
+                        1 << 20, PeerSecurity.NONE, false, true));
         for (int group = 0; group < GROUPS; group++) {
             SimState old = states[i][group];
             SimState state = old == null ? new SimState(() -> {}) : old.crashed(() -> {});

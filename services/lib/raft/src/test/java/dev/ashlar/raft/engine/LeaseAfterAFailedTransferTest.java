@@ -23,6 +23,7 @@ class LeaseAfterAFailedTransferTest extends SimClusterTest {
         cluster.world.runFor(4 * SECOND);
         leader = cluster.leader(0).orElseThrow();
         target = cluster.follower(0);
+        assertThat(leader.afterReads(0).leaseValid()).isTrue();
         CompletableFuture<Void> transfer = leader.transfer(0, cluster.member(target.id));
         while (leader.group(0).leaseValid()) {
             cluster.world.runFor(STEP_NANOS);
@@ -31,7 +32,7 @@ class LeaseAfterAFailedTransferTest extends SimClusterTest {
         cluster.world.runFor(8 * SECOND);
         assertThat(transfer).isCompletedExceptionally();
         assertThat(cluster.leader(0)).contains(leader);
-        assertThat(leader.group(0).leaseValid()).isFalse();
+        assertThat(leader.afterReads(0).leaseValid()).isFalse();
         assertThat(leader.group(0).stalenessMs())
                 .as("its other follower answers")
                 .isLessThan(1_000);
@@ -45,7 +46,7 @@ class LeaseAfterAFailedTransferTest extends SimClusterTest {
         target.start();
         cluster.world.runFor(8 * SECOND);
         assertThat(leader.group(0).status().term()).isEqualTo(term);
-        assertThat(leader.group(0).leaseValid()).isTrue();
+        assertThat(leader.afterReads(0).leaseValid()).isTrue();
     }
 
     @Test
@@ -57,7 +58,7 @@ class LeaseAfterAFailedTransferTest extends SimClusterTest {
         }
         cluster.world.runFor(SECOND);
         assertThat(removal).isCompleted();
-        assertThat(leader.group(0).leaseValid()).isTrue();
+        assertThat(leader.afterReads(0).leaseValid()).isTrue();
     }
 
     @Test

@@ -10,6 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** No lease outlasts the promises of its voters. The invariants of {@link SimCluster} would find the stale read. */
 class LeaseTest extends SimScenarioTest {
+    /** The long lease leaves the most time for a stale read. {@link FastFailoverTest} has the short one. */
+    @Override
+    void begin() {
+        cluster.nodes().forEach(node -> node.shortLease = false);
+        super.begin();
+    }
+
     /** One store has a new ASHLAR_ELECTION_MS, as during a rollout. */
     @Test
     void aLeaderWithALongerElectionTimeoutServesNoStaleRead() {

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import dev.ashlar.raft.transport.PeerPromise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -46,7 +47,7 @@ class ResponseOfEarlierTermTest extends SimClusterTest {
                 new Envelope(
                         0, Endpoint.memberOf(from).replicaId(), group.local().replicaId(), 1, 0),
                 kind.of(from, term, group.node().state()),
-                VotePromise.DEFAULT_NANOS);
+                PeerPromise.NONE);
         leader.submit(0, new SimCommand(Long.MAX_VALUE, () -> {}, failure -> {}));
         cluster.world.runFor(1);
     }

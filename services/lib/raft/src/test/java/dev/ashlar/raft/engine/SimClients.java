@@ -33,6 +33,12 @@ final class SimClients {
             if (world.random.nextInt(3) == 0) {
                 cluster.submit(group);
             }
+            for (SimNode node : cluster.nodes()) {
+                // Reads by lease cause renewals, in every other second. The cluster checks their results after each turn.
+                if (node.runs(group) && world.now() / 1_000_000_000 % 2 == 0) {
+                    node.group(group).leaseValid();
+                }
+            }
             if (world.random.nextInt(READS_IN) == 0) {
                 cluster.read(group, world.anyOf(cluster.nodes()));
             }

@@ -278,7 +278,7 @@ final class SimCluster {
                 throw new AssertionError("two leaders of group " + group + " in term " + status.term());
             }
         }
-        if (node.group(group).leaseValid(Scope.NONE)) {
+        if (node.holdsLease(group)) {
             checkReadByLease(group, node, Scope.ALL);
             for (int scope = 0; scope < SimState.SCOPES; scope++) {
                 checkReadByLease(group, node, scope);
@@ -287,7 +287,7 @@ final class SimCluster {
     }
 
     private void checkReadByLease(int group, SimNode node, int scope) {
-        if (leaseReadsDoNotWait || node.group(group).leaseValid(scope)) {
+        if (leaseReadsDoNotWait || node.group(group).leaseCovers(scope, node.engine().clockNanos())) {
             checkSeen(group, node, seen(group, scope), "a read by lease");
         }
     }

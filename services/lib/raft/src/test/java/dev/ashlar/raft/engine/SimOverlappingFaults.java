@@ -26,7 +26,7 @@ final class SimOverlappingFaults {
 
     /** Causes a fault, mostly of this node. Faults of processes and disks end by themselves. */
     void strike(SimNode node) {
-        switch (world.random.nextInt(13)) {
+        switch (world.random.nextInt(17)) {
             case 0, 1 -> restart(node);
             case 2 -> cluster.nodes().forEach(this::restart);
             case 3 -> {
@@ -47,6 +47,9 @@ final class SimOverlappingFaults {
             case 8 -> world.isolate(node.id, Set.of(world.anyOf(cluster.nodes()).id));
             case 9, 10 -> split();
             case 11 -> disturbLinks(node);
+            case 12, 13 -> cluster.nodes().forEach(node::refuse);
+            case 14 -> node.refuse(world.anyOf(cluster.nodes()));
+            case 15 -> cluster.nodes().forEach(other -> other.dialFailed(node));
             default -> cluster.nodes().forEach(this::disturbLinks);
         }
     }
@@ -64,7 +67,11 @@ final class SimOverlappingFaults {
     }
 
     private void restart(SimNode node) {
-        node.kill();
+        if (world.random.nextBoolean()) {
+            node.crash();
+        } else {
+            node.kill();
+        }
         reconfigure(node);
         later(() -> start(node));
     }
@@ -74,6 +81,7 @@ final class SimOverlappingFaults {
         node.uptimeNanos = world.random.nextLong(DAY);
         if (mixesSettings) {
             node.timing = world.anyOf(TIMINGS);
+            node.shortLease = world.random.nextBoolean();
         }
     }
 

@@ -33,7 +33,7 @@ final class SimRaftInvariants {
         nodes.forEach(this::checkVote);
         List<RaftState> replicas =
                 nodes.stream().map(node -> node.group(0).node().state()).toList();
-        replicas.forEach(this::checkCommitted);
+        nodes.forEach(this::checkCommitted);
         replicas.forEach(candidate -> checkLeaderCompleteness(candidate, replicas));
     }
 
@@ -47,8 +47,14 @@ final class SimRaftInvariants {
         }
     }
 
-    private void checkCommitted(RaftState raft) {
-        BaseLogEntry entry = raft.commitIndex() == 0 ? null : raft.log().getLogEntry(raft.commitIndex());
+    private void checkCommitted(SimNode node) {
+        RaftState raft = node.group(0).node().state();
+        // A sole voter commits the empty first entry of its term before the sync, until which no message shows it.
+        boolean early = raft.leaderState() != null
+                && raft.remoteVotingMembers().isEmpty()
+                && !node.hasSynced(node.group(0).log().termSync());
+        long index = raft.commitIndex() - (early ? 1 : 0);
+        BaseLogEntry entry = index <= 0 ? null : raft.log().getLogEntry(index);
         if (entry == null) {
             return;
         }

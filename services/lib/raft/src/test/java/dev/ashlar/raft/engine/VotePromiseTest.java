@@ -19,34 +19,34 @@ class VotePromiseTest {
 
     @Test
     void theDefaultNeedsNoFile() throws IOException {
-        VotePromise.open(directory, new Timing(250, 1_500)).forgetInherited();
+        VotePromise.open(directory, new Timing(250, 1_500), true).forgetInherited();
 
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
     void aLongerPromiseIsInheritedUntilItHasExpired() throws IOException {
-        VotePromise.open(directory, LONG);
-        VotePromise.open(directory, SHORT);
+        VotePromise.open(directory, LONG, true);
+        VotePromise.open(directory, SHORT, true);
 
-        VotePromise third = VotePromise.open(directory, SHORT);
+        VotePromise third = VotePromise.open(directory, SHORT, true);
         third.forgetInherited();
 
         assertThat(third.inheritedNanos()).isEqualTo(6_000_000_000L);
-        assertThat(VotePromise.open(directory, SHORT).inheritedNanos()).isEqualTo(300_000_000);
+        assertThat(VotePromise.open(directory, SHORT, true).inheritedNanos()).isEqualTo(300_000_000);
     }
 
     @Test
     void aPromiseThatCannotBeRecordedIsNotMade() throws IOException {
         Files.createDirectory(directory.resolve("vote-promise.new"));
 
-        assertThat(VotePromise.open(directory, LONG).nanos()).isEqualTo(VotePromise.DEFAULT_NANOS);
+        assertThat(VotePromise.open(directory, LONG, true).nanos()).isEqualTo(VotePromise.DEFAULT_NANOS);
     }
 
     @Test
     void aDamagedFileIsRefused() throws IOException {
         Files.write(directory.resolve("vote-promise"), new byte[] {0, -1});
 
-        assertThatThrownBy(() -> VotePromise.open(directory, SHORT)).hasMessageContaining("is damaged");
+        assertThatThrownBy(() -> VotePromise.open(directory, SHORT, true)).hasMessageContaining("is damaged");
     }
 }

@@ -60,13 +60,25 @@ class FramesBetweenPeersTest {
 
     @Test
     void aFrameArrivesWithTheVotePromiseOfItsSender() throws Exception {
-        inboxA.ownPromiseNanos = 600_000_000;
+        inboxA.ownPromise = new PeerPromise(600_000_000, true);
         TcpTransport a = peers.start(A, inboxA);
         peers.start(B, inboxB);
 
         turn(a, () -> a.send(B, frame(1, 4)));
 
-        await().untilAsserted(() -> assertThat(inboxB.peerPromiseNanos).isEqualTo(600_000_000));
+        await().untilAsserted(() -> assertThat(inboxB.peerPromise).isEqualTo(inboxA.ownPromise));
+    }
+
+    @Test
+    void aLostConnectionIsDialledAgainWithoutAFrame() throws Exception {
+        TcpTransport a = peers.start(A, inboxA);
+        TcpTransport b = peers.start(B, inboxB);
+        sendNow(a, B, frame(1, 4));
+        await().until(() -> !inboxB.frames.isEmpty());
+
+        b.close();
+
+        await().untilAsserted(() -> assertThat(inboxA.unreachable).contains(B));
     }
 
     private static void sendTen(TcpTransport from, String to, int first, Random sizes) {

@@ -238,7 +238,7 @@ class HostilePeersTest {
     }
 
     private static byte[] hello(String cluster, String from, long incarnation, String to) {
-        return Handshake.encode(new Hello(Purpose.FRAMES, cluster, from, incarnation, to, "", PeerHandler.NO_PROMISE));
+        return Handshake.encode(new Hello(Purpose.FRAMES, cluster, from, incarnation, to, "", PeerPromise.NONE));
     }
 
     private static byte[] joined(byte[] first, byte[] second) {

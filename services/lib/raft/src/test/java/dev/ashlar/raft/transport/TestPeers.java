@@ -36,8 +36,9 @@ final class TestPeers implements AutoCloseable {
 
     /** Records the received frames. */
     static class Inbox implements PeerHandler {
-        volatile long ownPromiseNanos;
-        volatile long peerPromiseNanos;
+        volatile PeerPromise ownPromise = PeerPromise.NONE;
+        volatile PeerPromise peerPromise;
+        final List<String> unreachable = new CopyOnWriteArrayList<>();
         final List<Received> frames = new CopyOnWriteArrayList<>();
         final List<String> reachable = new CopyOnWriteArrayList<>();
         volatile Snapshots snapshots = group -> {
@@ -47,14 +48,19 @@ final class TestPeers implements AutoCloseable {
         record Received(String from, int number, int bytes) {}
 
         @Override
-        public long votePromiseNanos() {
-            return ownPromiseNanos;
+        public PeerPromise promise() {
+            return ownPromise;
         }
 
         @Override
-        public void onFrame(String fromNodeId, long votePromiseNanos, byte[] frame) {
-            peerPromiseNanos = votePromiseNanos;
+        public void onFrame(String fromNodeId, PeerPromise promise, byte[] frame) {
+            peerPromise = promise;
             frames.add(new Received(fromNodeId, ByteBuffer.wrap(frame).getInt(), frame.length));
+        }
+
+        @Override
+        public void onUnreachable(String nodeId) {
+            unreachable.add(nodeId);
         }
 
         @Override
@@ -129,7 +135,7 @@ final class TestPeers implements AutoCloseable {
                 1_500,
                 0,
                 0,
-                1L << 60, PeerSecurity.NONE, false);
+                1L << 60, PeerSecurity.NONE, false, true);
         TcpTransport transport = TcpTransport.start(vertx, options, new Inbox(), QUICK, new Names());
         transports.add(transport);
         return transport;
@@ -137,7 +143,7 @@ final class TestPeers implements AutoCloseable {
 
     static HostOptions options(String nodeId, long incarnation, String cluster, Function<String, String> addresses) {
         return new HostOptions(
-                cluster, nodeId, incarnation, Path.of("unused"), "127.0.0.1", 0, addresses, 250, 1_500, 0, 0, 0, PeerSecurity.NONE, false);
+                cluster, nodeId, incarnation, Path.of("unused"), "127.0.0.1", 0, addresses, 250, 1_500, 0, 0, 0, PeerSecurity.NONE, false, true);
     }
 
     /** A frame that contains a number. */

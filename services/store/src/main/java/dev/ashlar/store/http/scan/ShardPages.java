@@ -1,5 +1,6 @@
 package dev.ashlar.store.http.scan;
 
+import dev.ashlar.store.forward.LeaderChanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -52,6 +53,7 @@ public class ShardPages {
     private final Replicas replicas;
     private final ScanThreads threads;
     private final Leaders leaders;
+    private final LeaderChanges changes;
     private final Forwarder forwarder;
     private final Membership membership;
     private final ObjectMapper json;
@@ -63,6 +65,7 @@ public class ShardPages {
             Replicas replicas,
             ScanThreads threads,
             Leaders leaders,
+            LeaderChanges changes,
             Forwarder forwarder,
             Membership membership,
             ObjectMapper json) {
@@ -71,6 +74,7 @@ public class ShardPages {
         this.replicas = replicas;
         this.threads = threads;
         this.leaders = leaders;
+        this.changes = changes;
         this.forwarder = forwarder;
         this.membership = membership;
         this.json = json;
@@ -83,7 +87,7 @@ public class ShardPages {
      */
     CompletableFuture<ScanPage> page(int shard, KeyspaceRef keyspace, ScanRequest request, long waitMsMax) {
         CompletableFuture<ScanPage> page = new CompletableFuture<>();
-        ask(shard, keyspace, request, new LeaderWait(vertx, waitMsMax), vertx.getOrCreateContext(), page);
+        ask(shard, keyspace, request, new LeaderWait(changes, shard, waitMsMax), vertx.getOrCreateContext(), page);
         return page;
     }
 
