@@ -5,14 +5,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
  * Reader of those values of a list that were written one after the other, as by an import or a restore. Their rows are
  * adjacent, so one scan replaces a lookup for each.
  */
-final class AdjacentValues implements Table.Visitor {
+final class AdjacentValues implements Table.LazyVisitor {
     /** A scan of fewer rows costs more than their lookups. */
     private static final int RUN_MIN = 8;
 
@@ -24,62 +23,66 @@ final class AdjacentValues implements Table.Visitor {
     /** What a step to the next row costs, in bytes that could be copied meanwhile. */
     private static final int STEP_BYTES = 4 << 10;
 
-    /** The row of a value, and the position of its key in the list. */
-    @SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.
-    private record Wanted(byte[] row, long revision, int position) {}
+    private static final byte[] NOTHING = {};
+
+    /** Receiver of the row of a change, with the position of its key in the list. */
+    interface Receiver {
+        void accept(int position, Table.Value row) throws IOException;
+    }
+
+    /** The place of a change, and the position of its key in the list. */
+    private record Wanted(long revision, int change, int position) {}
 
     private final List<Wanted> run;
-    private final ReadBudget budget;
-    private final KeyValue[] values;
+    private final RowKeys rows;
+    private final Receiver receiver;
     private int next;
 
     /** The scan ends when other rows have cost more than the wanted ones. */
     private long creditBytes = RUN_MIN * STEP_BYTES;
 
-    private AdjacentValues(List<Wanted> run, ReadBudget budget, KeyValue[] values) {
+    private AdjacentValues(List<Wanted> run, RowKeys rows, Receiver receiver) {
         this.run = run;
-        this.budget = budget;
-        this.values = values;
+        this.rows = rows;
+        this.receiver = receiver;
     }
 
-    /** The values of some keys, at their positions. The others are null. Counts for the budget. */
-    static KeyValue[] read(Table table, RowKeys rows, ReadBudget budget, List<Versions.Found> keys) throws IOException {
+    /** Passes the rows of some keys to the receiver. The caller looks the others up. */
+    static void read(Table table, RowKeys rows, List<Versions.Found> keys, Receiver receiver) throws IOException {
         List<Wanted> wanted = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
             KeyVersion version = keys.get(i).version();
             if (!version.hasValue() && version.getBytes() <= VALUE_BYTES_MAX) {
-                wanted.add(new Wanted(
-                        rows.change(version.getModRevision(), version.getChange()), version.getModRevision(), i));
+                wanted.add(new Wanted(version.getModRevision(), version.getChange(), i));
             }
         }
-        wanted.sort((one, other) -> Arrays.compareUnsigned(one.row(), other.row()));
-        KeyValue[] values = new KeyValue[keys.size()];
+        wanted.sort((one, other) -> one.revision() == other.revision()
+                ? Integer.compare(one.change(), other.change())
+                : Long.compare(one.revision(), other.revision()));
         int from = 0;
         for (int to = 1; to <= wanted.size(); to++) {
             if (to == wanted.size()
                     || wanted.get(to).revision() - wanted.get(to - 1).revision() > REVISION_GAP_MAX) {
                 if (to - from >= RUN_MIN) {
-                    List<Wanted> run = wanted.subList(from, to);
-                    table.scan(
-                            run.getFirst().row(),
-                            RowKeys.after(run.getLast().row()),
-                            new AdjacentValues(run, budget, values));
+                    AdjacentValues scan = new AdjacentValues(wanted.subList(from, to), rows, receiver);
+                    table.scanLazily(scan.row(0), RowKeys.after(scan.row(to - from - 1)), scan);
                 }
                 from = to;
             }
         }
-        return values;
+    }
+
+    private byte[] row(int index) {
+        return rows.change(run.get(index).revision(), run.get(index).change());
     }
 
     @Override
-    public boolean visit(byte[] row, byte[] value) throws IOException {
-        if (!Arrays.equals(row, run.get(next).row())) {
-            creditBytes -= STEP_BYTES + value.length;
+    public boolean visit(byte[] row, Table.Value value) throws IOException {
+        if (!Arrays.equals(row, row(next))) {
+            creditBytes -= STEP_BYTES + value.copyTo(NOTHING, 0, 0);
             return creditBytes > 0;
         }
-        KeyValue found = Versions.parseChange(value).getKv();
-        budget.bytes(found.getSerializedSize());
-        values[run.get(next++).position()] = found;
+        receiver.accept(run.get(next++).position(), value);
         creditBytes += STEP_BYTES;
         return next < run.size();
     }

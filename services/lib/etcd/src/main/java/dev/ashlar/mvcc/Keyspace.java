@@ -201,6 +201,13 @@ public class Keyspace {
         return answered(rangeOf(request).build());
     }
 
+    /** As {@link #range}, for a caller that only sends the response: see {@link Applied#encodedKvs}. */
+    public Applied list(RangeRequest request) throws IOException {
+        checkThatOpen();
+        check(request);
+        return RangeRead.list(versions, budget, request, counters.getRevision());
+    }
+
     /** Answers a range with its first keys; see {@link RangeRead#part}. */
     public Applied part(RangeRequest request) throws IOException {
         checkThatOpen();

@@ -90,6 +90,22 @@ public final class Overlay implements Table.Changing {
     }
 
     @Override
+    public int copy(byte[] key, byte[] into, int offset, int length) throws IOException {
+        return count() == 0
+                ? below.copy(key, into, offset, length)
+                : Table.Changing.super.copy(key, into, offset, length);
+    }
+
+    @Override
+    public void scanLazily(byte[] low, byte[] high, LazyVisitor visitor) throws IOException {
+        if (count() > 0) {
+            Table.Changing.super.scanLazily(low, high, visitor);
+        } else if (Arrays.compareUnsigned(low, high) < 0) {
+            below.scanLazily(low, high, visitor);
+        }
+    }
+
+    @Override
     public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
         if (Arrays.compareUnsigned(low, high) < 0) {
             sort();

@@ -38,6 +38,8 @@ final class RangeRead {
     private long count;
     private long partBytes;
     private long copiedBytes;
+    private boolean encodes;
+    private Optional<ByteString> encodedKvs = Optional.empty();
 
     private RangeRead(Versions versions, ReadBudget budget, RangeRequest request) {
         this.versions = versions;
@@ -49,6 +51,14 @@ final class RangeRead {
     /** Runs a request whose revision, if it has one, exists. */
     static RangeResponse.Builder run(Versions versions, ReadBudget budget, RangeRequest request) throws IOException {
         return new RangeRead(versions, budget, request).run();
+    }
+
+    /** As {@link #run}, with the keys and values encoded where possible. */
+    static Applied list(Versions versions, ReadBudget budget, RangeRequest request, long revision) throws IOException {
+        RangeRead read = new RangeRead(versions, budget, request);
+        read.encodes = true;
+        RangeResponse rest = read.run().build();
+        return new Applied(rest, revision, read.encodedKvs.orElse(ByteString.EMPTY));
     }
 
     /** Answers with the first keys, about a mebibyte of them, and with whether there are more. Does not count them. */
@@ -83,6 +93,10 @@ final class RangeRead {
     private RangeResponse.Builder add(List<Versions.Found> keys, RangeResponse.Builder answer) throws IOException {
         if (request.getKeysOnly()) {
             keys.forEach(one -> answer.addKvs(Versions.keyValue(one.key(), one.version())));
+            return answer;
+        }
+        encodedKvs = encodes ? versions.encodedValues(keys) : Optional.empty();
+        if (encodedKvs.isPresent()) {
             return answer;
         }
         long bytes = 0;

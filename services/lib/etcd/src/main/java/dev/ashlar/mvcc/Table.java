@@ -16,6 +16,12 @@ public interface Table {
         return get(key).map(row -> new Head(row, row.length));
     }
 
+    /** Copies up to {@code length} bytes of a row into an array. Returns the length of the whole row; -1 without one. */
+    default int copy(byte[] key, byte[] into, int offset, int length) throws IOException {
+        Optional<byte[]> row = get(key);
+        return row.isEmpty() ? -1 : Value.of(row.get()).copyTo(into, offset, length);
+    }
+
     /**
      * Visits the rows from {@code low} (inclusive) to {@code high} (exclusive) in their order, until the visitor returns
      * false.
@@ -24,6 +30,33 @@ public interface Table {
 
     /** As {@link #scan}, from the highest row down. */
     void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException;
+
+    /** As {@link #scan}, but a value is copied only if the visitor asks for it. */
+    default void scanLazily(byte[] low, byte[] high, LazyVisitor visitor) throws IOException {
+        scan(low, high, (key, value) -> visitor.visit(key, Value.of(value)));
+    }
+
+    /** Value of the row at which a scan stands. Valid until the visitor returns. */
+    interface Value {
+        byte[] bytes();
+
+        /** Copies up to {@code length} bytes. Returns the length of the whole value. */
+        default int copyTo(byte[] into, int offset, int length) {
+            byte[] bytes = bytes();
+            System.arraycopy(bytes, 0, into, offset, Math.min(length, bytes.length));
+            return bytes.length;
+        }
+
+        static Value of(byte[] bytes) {
+            return () -> bytes;
+        }
+    }
+
+    /** As {@link Visitor}, for {@link #scanLazily}. */
+    @FunctionalInterface
+    interface LazyVisitor {
+        boolean visit(byte[] key, Value value) throws IOException;
+    }
 
     /** Receiver of rows. */
     @FunctionalInterface

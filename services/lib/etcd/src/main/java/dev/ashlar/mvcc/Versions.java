@@ -98,14 +98,24 @@ public final class Versions {
 
     /** As {@link #value}, for the keys of a list. */
     List<KeyValue> values(List<Found> keys) throws IOException {
-        KeyValue[] values =
-                budget.isForCommands() ? new KeyValue[keys.size()] : AdjacentValues.read(table, rows, budget, keys);
+        KeyValue[] values = new KeyValue[keys.size()];
+        if (!budget.isForCommands()) {
+            AdjacentValues.read(table, rows, keys, (position, row) -> {
+                values[position] = parseChange(row.bytes()).getKv();
+                budget.bytes(values[position].getSerializedSize());
+            });
+        }
         for (int i = 0; i < values.length; i++) {
             if (values[i] == null) {
                 values[i] = value(keys.get(i).key(), keys.get(i).version());
             }
         }
         return Arrays.asList(values);
+    }
+
+    /** As {@link #values}, by {@link ListEncoder#encode}. */
+    Optional<ByteString> encodedValues(List<Found> keys) throws IOException {
+        return ListEncoder.encode(table, rows, budget, keys);
     }
 
     /** A key with the value that it had in a version; empty when a compaction has deleted the value. */

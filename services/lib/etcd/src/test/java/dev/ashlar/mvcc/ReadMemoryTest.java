@@ -19,6 +19,7 @@ import dev.ashlar.etcd.proto.TxnRequest;
 
 import static dev.ashlar.common.memory.Resource.RESPONSE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** The memory that reads reserve, and that commands are expected to need. */
@@ -81,6 +82,20 @@ class ReadMemoryTest {
 
         assertThat(within(second).range(ALL).answer().getSerializedSize()).isGreaterThan(KEYS * VALUE_BYTES);
         others.close();
+    }
+
+    @Test
+    void anEncodedListReservesItsBytesAndIsRefusedWithoutRoom() throws IOException {
+        try (Reservation memory = account.empty(RESPONSE_BYTES)) {
+            long bytes = within(memory).list(ALL).encodedKvs().size();
+
+            assertThat(bytes).isGreaterThan(KEYS * VALUE_BYTES);
+            assertThat(memory.amount()).isBetween(2 * bytes, 3 * bytes);
+        }
+        try (Reservation _ = account.tryReserve(RESPONSE_BYTES, 50 << 20).orElseThrow()) {
+            assertThatThrownBy(() -> within(account.empty(RESPONSE_BYTES)).list(ALL))
+                    .isInstanceOf(NoRoomException.class);
+        }
     }
 
     @Test

@@ -43,7 +43,7 @@ final class BoundedRows extends RocksRows {
                     high,
                     isForward,
                     (key, value, tombstones) ->
-                            skipped + tombstones.getAsLong() < TOMBSTONES_MAX && visitor.visit(key, value));
+                            skipped + tombstones.getAsLong() < TOMBSTONES_MAX && visitor.visit(key, value.bytes()));
         }
         if (skipped >= TOMBSTONES_MAX) {
             throw new SlowScanException();

@@ -3,6 +3,8 @@ package dev.ashlar.store.keyspace;
 import java.io.IOException;
 import java.util.function.LongSupplier;
 
+import org.rocksdb.RocksIterator;
+
 import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
 import dev.ashlar.raft.state.StateDatabase;
@@ -16,7 +18,19 @@ abstract class RocksRows implements Table {
 
     /** Receiver of rows, which may ask how many tombstones its scan has skipped so far. */
     interface CountingVisitor {
-        boolean visit(byte[] key, byte[] value, LongSupplier tombstones) throws IOException;
+        boolean visit(byte[] key, Value value, LongSupplier tombstones) throws IOException;
+    }
+
+    private record CurrentValue(RocksIterator iterator) implements Value {
+        @Override
+        public byte[] bytes() {
+            return iterator.value();
+        }
+
+        @Override
+        public int copyTo(byte[] into, int offset, int length) {
+            return iterator.value(into, offset, length);
+        }
     }
 
     RocksRows(StateDatabase database) {
@@ -28,12 +42,12 @@ abstract class RocksRows implements Table {
 
     @Override
     public void scan(byte[] low, byte[] high, Visitor visitor) throws IOException {
-        visit(low, high, true, (key, value, tombstones) -> visitor.visit(key, value));
+        visit(low, high, true, (key, value, tombstones) -> visitor.visit(key, value.bytes()));
     }
 
     @Override
     public void scanBackward(byte[] low, byte[] high, Visitor visitor) throws IOException {
-        visit(low, high, false, (key, value, tombstones) -> visitor.visit(key, value));
+        visit(low, high, false, (key, value, tombstones) -> visitor.visit(key, value.bytes()));
     }
 
     /** Returns the number of skipped tombstones. Takes no step after the last wanted row, because that step may skip many. */
@@ -46,11 +60,12 @@ abstract class RocksRows implements Table {
             } else {
                 iterator.seekToLast();
             }
+            Value value = new CurrentValue(iterator);
             long rows = 0;
             byte[] end = isForward ? high : low;
             for (; iterator.isValid(); rows++) {
                 byte[] key = iterator.key();
-                if (!visitor.visit(key, iterator.value(), tombstones)) {
+                if (!visitor.visit(key, value, tombstones)) {
                     end = key;
                     break;
                 }

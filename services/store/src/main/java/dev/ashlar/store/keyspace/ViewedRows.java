@@ -24,6 +24,16 @@ final class ViewedRows extends RocksRows {
     }
 
     @Override
+    public int copy(byte[] key, byte[] into, int offset, int length) throws IOException {
+        return database.getBeginning(view, key, into, offset, length);
+    }
+
+    @Override
+    public void scanLazily(byte[] low, byte[] high, LazyVisitor visitor) throws IOException {
+        visit(low, high, true, (key, value, tombstones) -> visitor.visit(key, value));
+    }
+
+    @Override
     void walk(byte[] low, byte[] high, Walk<?> walk) throws IOException {
         database.walk(view, low, high, fillsCache, walk);
     }

@@ -106,7 +106,7 @@ final class WrittenRows extends RocksRows {
         boolean scanTo(byte[] high) throws IOException {
             long total = visit(low, high, true, (key, value, tombstones) -> {
                 reached(key, tombstones.getAsLong());
-                goesOn = visitor.visit(key, value);
+                goesOn = visitor.visit(key, value.bytes());
                 return goesOn;
             });
             if (goesOn) {

@@ -15,17 +15,15 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
+import dev.ashlar.mvcc.Applied;
+import dev.ashlar.mvcc.ListEncoder;
 
 /** Encoding of responses. */
 public final class Answers {
     /** Every response of etcd's API has its header in this field. */
     private static final int HEADER_FIELD = 1;
 
-    /**
-     * Limit for the arrays of a list. A native executable maps new pages for each array above 128 KiB, and unmaps them at the next
-     * collection, which would take a fifth of the list's CPU time.
-     */
-    static final int PIECE_BYTES_MAX = 60 << 10;
+    static final int PIECE_BYTES_MAX = ListEncoder.PIECE_BYTES_MAX;
 
     private Answers() {}
 
@@ -38,6 +36,15 @@ public final class Answers {
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
+    }
+
+    /** Encodes a result, whose keys and values may be encoded already. Those are not copied. */
+    public static ByteString encode(ResponseHeader header, Applied result) {
+        return result.encodedKvs().isEmpty()
+                ? encode(header, result.answer())
+                : encode(header, RangeResponse.getDefaultInstance())
+                        .concat(result.encodedKvs())
+                        .concat(result.answer().toByteString());
     }
 
     private static ByteString whole(ResponseHeader header, Message answer) throws IOException {
@@ -75,8 +82,8 @@ public final class Answers {
         return CodedOutputStream.computeMessageSize(RangeResponse.KVS_FIELD_NUMBER, item);
     }
 
-    /** The arrays of which an encoded response consists, in their order. They are shared where possible, and must not be changed. */
-    public static List<byte[]> arraysOf(ByteString encoded) {
+    /** The slices of arrays of which an encoded response consists, in their order. They must not be changed. */
+    public static List<ByteBuffer> slicesOf(ByteString encoded) {
         Collector arrays = new Collector();
         try {
             UnsafeByteOperations.unsafeWriteTo(encoded, arrays);
@@ -87,15 +94,11 @@ public final class Answers {
     }
 
     private static final class Collector extends ByteOutput {
-        private final List<byte[]> found = new ArrayList<>();
+        private final List<ByteBuffer> found = new ArrayList<>();
 
         @Override
         public void writeLazy(byte[] bytes, int from, int length) {
-            if (length == bytes.length) {
-                found.add(bytes);
-            } else {
-                write(bytes, from, length);
-            }
+            found.add(ByteBuffer.wrap(bytes, from, length));
         }
 
         @Override
@@ -105,7 +108,7 @@ public final class Answers {
 
         @Override
         public void write(byte one) {
-            found.add(new byte[] {one});
+            found.add(ByteBuffer.wrap(new byte[] {one}));
         }
 
         @Override
@@ -117,7 +120,7 @@ public final class Answers {
         public void write(ByteBuffer bytes) {
             byte[] copy = new byte[bytes.remaining()];
             bytes.get(copy);
-            found.add(copy);
+            found.add(ByteBuffer.wrap(copy));
         }
     }
 }

@@ -109,7 +109,7 @@ public final class RequestMapper {
     /** Answers a request without a command. */
     public static Applied read(Keyspace keyspace, Message request, long nowMs) throws IOException {
         return switch (request) {
-            case RangeRequest range -> keyspace.range(range);
+            case RangeRequest range -> keyspace.list(range);
             case TxnRequest txn -> keyspace.read(txn);
             case LeaseTimeToLiveRequest lease -> keyspace.timeToLive(lease, nowMs);
             case LeaseLeasesRequest all -> keyspace.leases();

@@ -1,5 +1,6 @@
 package dev.ashlar.etcd.http;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -29,7 +30,7 @@ public final class Http2Stream implements Exchange {
     private static final Runnable NOTHING = () -> {};
 
     /** A part of the response that waits for the client, and the bytes that it has reserved. */
-    private record Part(byte[] bytes, int reserved, Runnable done) {}
+    private record Part(ByteBuffer bytes, int reserved, Runnable done) {}
 
     private final Http2Connection connection;
     private final FrameWriter frames;
@@ -48,9 +49,6 @@ public final class Http2Stream implements Exchange {
     private int received;
 
     private final Queue<Part> unsent = new ArrayDeque<>(1);
-    /** How much of the first unsent part has left. */
-    private int offset;
-
     private long unsentBytes;
     private long window;
     private Runnable whenRead = () -> {};
@@ -257,44 +255,43 @@ public final class Http2Stream implements Exchange {
 
     @Override
     public void write(byte[] part) {
-        write(part, part.length, NOTHING);
+        write(ByteBuffer.wrap(part));
+    }
+
+    /** Writes a slice of an array, and takes it over. The budget counts the whole array. */
+    public void write(ByteBuffer part) {
+        write(part, part.capacity(), NOTHING);
     }
 
     @Override
     public void writeShared(byte[] part, Runnable done) {
-        write(part, 0, done);
+        write(ByteBuffer.wrap(part), 0, done);
     }
 
-    private void write(byte[] part, int ownBytes, Runnable done) {
-        if (isEnded || part.length == 0) {
+    private void write(ByteBuffer part, int ownBytes, Runnable done) {
+        boolean hasRoom = !isEnded && unsent.isEmpty();
+        while (hasRoom && part.hasRemaining()) {
+            hasRoom = send(part) > 0;
+        }
+        if (isEnded || !part.hasRemaining()) {
             done.run();
             return;
-        }
-        int sent = 0;
-        if (unsent.isEmpty()) {
-            for (int more = send(part, 0); more > 0; more = send(part, sent)) {
-                sent += more;
-            }
-            if (sent == part.length) {
-                done.run();
-                return;
-            }
-            offset = sent;
         }
         // A part stays in memory until its last byte has left.
         Part waiting = new Part(part, ownBytes + Unsent.PART_OVERHEAD_BYTES, done);
         memory.add(waiting.reserved());
         unsent.add(waiting);
-        queued(part.length - sent);
+        queued(part.remaining());
         awaitRoom();
     }
 
     /** Sends one frame, as far as there is room. Returns its size. */
-    private int send(byte[] part, int from) {
-        int length = outbox.take(Math.min(window, part.length - from));
+    private int send(ByteBuffer part) {
+        int length = outbox.take(Math.min(window, part.remaining()));
         if (length > 0) {
             window -= length;
-            frames.data(id, part, from, length);
+            frames.data(id, part.array(), part.arrayOffset() + part.position(), length);
+            part.position(part.position() + length);
         }
         return length;
     }
@@ -317,14 +314,12 @@ public final class Http2Stream implements Exchange {
 
     /** Sends one frame of the unsent parts. */
     void sendFrame() {
-        int length = send(unsent.element().bytes(), offset);
-        offset += length;
+        int length = send(unsent.element().bytes());
         queued(-length);
         if (length > 0) {
             memory.progressed();
         }
-        if (offset == unsent.element().bytes().length) {
-            offset = 0;
+        if (!unsent.element().bytes().hasRemaining()) {
             release(unsent.remove());
         }
         if (!unsent.isEmpty()) {

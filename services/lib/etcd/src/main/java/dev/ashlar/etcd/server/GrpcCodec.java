@@ -237,7 +237,7 @@ final class GrpcCodec implements Codec {
         }
         stream.write(first.array());
         if (!isCopied) {
-            Answers.arraysOf(response).forEach(stream::write);
+            Answers.slicesOf(response).forEach(stream::write);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.ashlar.etcd.call;
 
 import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
@@ -20,7 +21,7 @@ class AnswersTest {
     void aLongListHasTheUsualBytesInShortArrays() {
         RangeResponse list = list(500, 2 << 10);
 
-        List<byte[]> arrays = Answers.arraysOf(Answers.encode(HEADER, list));
+        List<byte[]> arrays = arraysOf(Answers.encode(HEADER, list));
 
         assertThat(joined(arrays))
                 .isEqualTo(list.toBuilder().setHeader(HEADER).build().toByteArray());
@@ -32,14 +33,14 @@ class AnswersTest {
         for (int bytes : new int[] {0, 100, Answers.PIECE_BYTES_MAX - 10, Answers.PIECE_BYTES_MAX, 1 << 20}) {
             RangeResponse list = list(3, bytes);
 
-            assertThat(joined(Answers.arraysOf(Answers.encode(HEADER, list))))
+            assertThat(joined(arraysOf(Answers.encode(HEADER, list))))
                     .isEqualTo(list.toBuilder().setHeader(HEADER).build().toByteArray());
         }
     }
 
     @Test
     void aPartOfAnArrayIsCopied() {
-        assertThat(joined(Answers.arraysOf(ByteString.copyFromUtf8("abcd").substring(1, 3))))
+        assertThat(joined(arraysOf(ByteString.copyFromUtf8("abcd").substring(1, 3))))
                 .containsExactly('b', 'c');
     }
 
@@ -57,5 +58,11 @@ class AnswersTest {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         arrays.forEach(all::writeBytes);
         return all.toByteArray();
+    }
+
+    private static List<byte[]> arraysOf(ByteString encoded) {
+        return Answers.slicesOf(encoded).stream()
+                .map(slice -> Arrays.copyOfRange(slice.array(), slice.position(), slice.limit()))
+                .toList();
     }
 }

@@ -126,7 +126,7 @@ final class MemoryBackend implements Backend {
         try {
             Applied applied = run(request);
             asked.incrementAndGet();
-            return answersWaitFor.map(Answers.encode(header(applied.revision()), applied.answer()));
+            return answersWaitFor.map(Answers.encode(header(applied.revision()), applied));
         } catch (EtcdException refused) {
             return Future.failedFuture(refused);
         }

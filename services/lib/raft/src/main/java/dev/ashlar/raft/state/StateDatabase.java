@@ -93,10 +93,15 @@ public final class StateDatabase {
 
     /** Like {@link #getBeginning(byte[], byte[])}, in a view. */
     int getBeginning(StateView view, byte[] key, byte[] into) throws IOException {
+        return getBeginning(view, key, into, 0, into.length);
+    }
+
+    /** Like {@link #getBeginning(byte[], byte[])}, in a view and into a part of the array. */
+    public int getBeginning(StateView view, byte[] key, byte[] into, int offset, int length) throws IOException {
         long stamp = guard.enter();
         try {
             live.checkOpen(view);
-            return live.opened().get(view.keyOptions(), key, into);
+            return live.opened().get(view.keyOptions(), key, 0, key.length, into, offset, length);
         } catch (RocksDBException e) {
             throw live.fault("read", e);
         } finally {

@@ -122,7 +122,8 @@ public class EtcdRoute {
                     }
                     if (answer.succeeded()) {
                         Buffer encoded = Buffer.buffer(answer.result().size());
-                        Answers.arraysOf(answer.result()).forEach(encoded::appendBytes);
+                        Answers.slicesOf(answer.result())
+                                .forEach(slice -> encoded.appendBytes(slice.array(), slice.position(), slice.remaining()));
                         response.end(encoded);
                     } else {
                         EtcdError error = errorOf(answer.cause());

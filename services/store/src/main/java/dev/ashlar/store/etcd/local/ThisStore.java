@@ -147,6 +147,6 @@ public class ThisStore {
         ResponseHeader header = header(answer.revision()).toBuilder()
                 .setMemberId(asker.member())
                 .build();
-        return Answers.encode(header, answer.answer());
+        return Answers.encode(header, answer);
     }
 }
