@@ -22,6 +22,9 @@ public final class EventBatch {
     private final int size;
     private final Map<Object, byte[]> encodings = new HashMap<>(2);
     private List<Event> events;
+    /** The entry of {@link #encodings} that every watch by gRPC needs; null until then. */
+    private byte[] protobuf;
+
     private int unsent;
     /** Null while the reservation of the page covers this batch. */
     private Reservation memory;
@@ -58,9 +61,12 @@ public final class EventBatch {
 
     /** A response with nothing but these events. Encoded messages can be concatenated, so it may follow any head. */
     public byte[] encoded() {
-        return encoded(
-                WatchResponse.class,
-                () -> WatchResponse.newBuilder().addAllEvents(events).build().toByteArray());
+        if (protobuf == null) {
+            protobuf = encoded(
+                    WatchResponse.class,
+                    () -> WatchResponse.newBuilder().addAllEvents(events).build().toByteArray());
+        }
+        return protobuf;
     }
 
     /** Another form of the events, which is made once for each key. */
@@ -93,5 +99,6 @@ public final class EventBatch {
         }
         events = List.of();
         encodings.clear();
+        protobuf = null;
     }
 }

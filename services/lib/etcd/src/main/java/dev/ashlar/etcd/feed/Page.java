@@ -43,6 +43,11 @@ public final class Page {
     private final DeliveryQueue queue;
     private long usedBytes;
 
+    /** The last search and its result, since many watches have the same range. Null before the first. */
+    private KeyRange searched;
+
+    private BitSet found;
+
     Page(Changes changes, int firstChange, long bytes, Reservation memory, DeliveryQueue queue) {
         List<Event> events = changes.events();
         this.index = new KeyIndex<>(events.size(), i -> events.get(i).getKv().getKey(), KeyRange::compare);
@@ -64,7 +69,13 @@ public final class Page {
 
     /** Indexes of the events whose keys are in a range. The caller may change the result. */
     public BitSet eventsIn(KeyRange range) {
-        return index.find(range.key(), range::contains);
+        if (searched == null
+                || !searched.key().equals(range.key())
+                || !searched.end().equals(range.end())) {
+            searched = range;
+            found = index.find(range.key(), range::contains);
+        }
+        return found.get(0, found.length());
     }
 
     /** Number of an event among the changes of its revision. */
@@ -107,7 +118,9 @@ public final class Page {
                 * (batch.size() + (long) EVENT_JSON_BYTES * batch.events().size()))) {
             return Optional.empty();
         }
-        batches.put(selection, batch);
+        if (known == null) {
+            batches.put(selection, batch);
+        }
         return Optional.of(batch);
     }
 

@@ -34,6 +34,11 @@ final class FrameWriter {
     /** Bytes that the channel has, and that are not flushed yet. */
     private int writtenBytes;
 
+    /** Stream of the last gathered frame, if that is a DATA frame that may grow; otherwise 0. */
+    private int openStream;
+    /** Position of that frame in {@link #bytes}. */
+    private int openFrame;
+
     private boolean isFlushDue;
     private boolean hasSentHeaders;
 
@@ -89,7 +94,11 @@ final class FrameWriter {
     /** The data must not be changed afterwards. */
     void data(int stream, byte[] data, int from, int length) {
         if (length <= COPIED_BYTES_MAX) {
-            head(length, Http2FrameTypes.DATA, 0, stream);
+            if (!extend(stream, length)) {
+                head(length, Http2FrameTypes.DATA, 0, stream);
+                openStream = stream;
+                openFrame = size - Http2CodecUtil.FRAME_HEADER_LENGTH;
+            }
             append(data, from, length);
             return;
         }
@@ -98,6 +107,24 @@ final class FrameWriter {
         var unused = context.write(Unpooled.wrappedBuffer(data, from, length));
         writtenBytes += length;
         flushLater();
+    }
+
+    /** Makes room in the last frame if it has data of the same stream, so that consecutive watch events share a frame. */
+    private boolean extend(int stream, int length) {
+        int payload = size - openFrame - Http2CodecUtil.FRAME_HEADER_LENGTH + length;
+        if (stream == openStream && payload <= PAYLOAD_BYTES_MAX) {
+            makeRoom(length);
+            bytes[openFrame + 1] = (byte) (payload >>> Byte.SIZE);
+            bytes[openFrame + 2] = (byte) payload;
+            return true;
+        }
+        return false;
+    }
+
+    private void makeRoom(int length) {
+        if (size + length > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(size + length, 2 * bytes.length));
+        }
     }
 
     /** Ends a stream that has no trailers. */
@@ -114,10 +141,8 @@ final class FrameWriter {
         if (writtenBytes + size >= GATHERED_BYTES_MAX) {
             flush();
         }
-        int needed = size + Http2CodecUtil.FRAME_HEADER_LENGTH + appended;
-        if (needed > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(needed, 2 * bytes.length));
-        }
+        openStream = 0;
+        makeRoom(Http2CodecUtil.FRAME_HEADER_LENGTH + appended);
         number(length, 3);
         bytes[size++] = type;
         bytes[size++] = (byte) flags;
@@ -161,6 +186,7 @@ final class FrameWriter {
         int length = size;
         if (length > 0) {
             size = 0;
+            openStream = 0;
             writtenBytes += length;
             var unused = context.write(context.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
         }

@@ -3,6 +3,7 @@ package dev.ashlar.etcd.server;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 
@@ -245,21 +247,27 @@ final class GrpcCodec implements Codec {
     public void send(EventPart part) {
         begin();
         EventBatch events = part.events();
-        byte[] copied = events.isWorthSharing() ? new byte[0] : events.encoded();
         if (part.isFirst()) {
-            byte[] head = part.head().toByteArray();
-            stream.write(ByteBuffer.allocate(PREFIX_BYTES + head.length + copied.length)
-                    .put((byte) 0)
-                    .putInt(head.length + part.totalBytes())
-                    .put(head)
-                    .put(copied)
-                    .array());
-        } else {
-            stream.write(copied);
+            stream.write(prefixed(part.head(), part.totalBytes()));
         }
         if (events.isWorthSharing()) {
             stream.writeShared(events.encoded(), events.retain());
+        } else {
+            stream.write(events.encoded());
         }
+    }
+
+    /** The beginning of a message, which continues with {@code moreBytes} of other fields. */
+    private static byte[] prefixed(Message head, int moreBytes) {
+        int size = head.getSerializedSize();
+        byte[] bytes = new byte[PREFIX_BYTES + size];
+        ByteBuffer.wrap(bytes).putInt(1, size + moreBytes);
+        try {
+            head.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, size));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return bytes;
     }
 
     @Override

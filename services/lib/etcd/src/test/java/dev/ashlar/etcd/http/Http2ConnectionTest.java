@@ -1,7 +1,9 @@
 package dev.ashlar.etcd.http;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -9,9 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.net.HostAndPort;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Budget;
@@ -34,6 +40,46 @@ class Http2ConnectionTest {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "cancel", "reset", "disconnect"})
+    void theSlicesOfAListLeakNeitherBuffersNorBudget(String end) {
+        UnpooledByteBufAllocator buffers = new UnpooledByteBufAllocator(false);
+        client.server.config().setAllocator(buffers);
+        Http2Stream stream = client.open(1);
+        byte[] piece = bytes(100_000);
+        stream.write(ByteBuffer.wrap(piece, 7, 90_000));
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isGreaterThanOrEqualTo(piece.length);
+
+        switch (end) {
+            case "read" -> client.window(0, 100_000).window(1, 100_000).send();
+            case "cancel" -> client.cancel(1).send();
+            case "reset" -> stream.reset(Http2Error.INTERNAL_ERROR);
+            default -> client.server.close().syncUninterruptibly();
+        }
+        client.received();
+
+        int sent = end.equals("read") ? 90_000 : client.data.size();
+        assertThat(client.data.toByteArray()).isEqualTo(Arrays.copyOfRange(piece, 7, 7 + sent));
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isZero();
+        assertThat(buffers.metric().usedHeapMemory() + buffers.metric().usedDirectMemory())
+                .isZero();
+    }
+
+    @Test
+    void consecutiveMessagesOfAStreamShareFramesUpToTheirLimit() {
+        Http2Stream one = client.open(1);
+        Http2Stream other = client.open(3);
+        client.received();
+        byte[] all = bytes(24_000);
+
+        for (int i = 0; i < 8; i++) {
+            (i == 6 ? other : one).write(ByteBuffer.wrap(all, i * 3_000, 3_000));
+        }
+
+        assertThat(client.received()).containsExactly("1 data 15000", "1 data 3000", "3 data 3000", "1 data 3000");
+        assertThat(client.data.toByteArray()).isEqualTo(all);
     }
 
     @Test

@@ -38,6 +38,24 @@ public class ThisStore {
     private final HostNames hosts;
     private final long diskBytes;
     private final AtomicLong newestTerm = new AtomicLong(1);
+    private final LastNumber memberId = new LastNumber();
+    private final LastNumber clusterId = new LastNumber();
+
+    /** Cache for the number of a name that hardly changes. Every watch event has two such numbers. */
+    private static final class LastNumber {
+        private record Known(String name, long number) {}
+
+        private volatile Known last;
+
+        long of(String name) {
+            Known known = last;
+            if (known == null || !known.name().equals(name)) {
+                known = new Known(name, number(name));
+                last = known;
+            }
+            return known.number();
+        }
+    }
 
     @Inject
     ThisStore(ClusterMap map, Replicas replicas, EtcdEndpoints endpoints, HostNames hosts, StoreConfig config) {
@@ -57,7 +75,7 @@ public class ThisStore {
 
     /** Number of this store. */
     public long member() {
-        return number(replicas.nodeId());
+        return memberId.of(replicas.nodeId());
     }
 
     public ResponseHeader header(long revision) {
@@ -66,7 +84,7 @@ public class ThisStore {
             sawTerm(replica.group().status().term());
         }
         return ResponseHeader.newBuilder()
-                .setClusterId(number(map.state().clusterId()))
+                .setClusterId(clusterId.of(map.state().clusterId()))
                 .setMemberId(member())
                 .setRevision(revision)
                 .setRaftTerm(newestTerm.get())
@@ -75,7 +93,9 @@ public class ThisStore {
 
     /** Clients refuse an answer with a lower term than they have seen, from whichever store that was. */
     public void sawTerm(long term) {
-        newestTerm.accumulateAndGet(term, Math::max);
+        if (term > newestTerm.get()) {
+            newestTerm.accumulateAndGet(term, Math::max);
+        }
     }
 
     /** @param quotaBytes 0 for a keyspace without a quota, which only the disk limits */
