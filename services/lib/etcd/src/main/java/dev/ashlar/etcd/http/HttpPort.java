@@ -88,6 +88,9 @@ public final class HttpPort {
         }
 
         private void takeOver(ChannelPipeline pipeline) {
+            if (options.isSsl()) {
+                pipeline.channel().config().setAllocator(new TlsBuffers());
+            }
             String address = base.remoteAddress().hostAddress();
             Http2Connection connection = new Http2Connection(
                     base.getContext()::dispatch,
