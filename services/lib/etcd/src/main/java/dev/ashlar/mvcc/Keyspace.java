@@ -52,6 +52,7 @@ public class Keyspace {
     protected final LeaseTable leases;
     protected KeyspaceCounters counters;
     final ReadBudget budget;
+    private CachedChanges cache = CachedChanges.NONE;
 
     Keyspace(Table table, int number, ReadBudget budget) throws IOException {
         this.command = new Overlay(table);
@@ -181,6 +182,12 @@ public class Keyspace {
         return this;
     }
 
+    /** Makes {@link #list} use a cache, which must be valid for this view. */
+    public Keyspace cachedBy(CachedChanges changes) {
+        cache = changes;
+        return this;
+    }
+
     /** Answers a range, or refuses it at a revision that cannot be read. */
     RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {
         check(request);
@@ -205,7 +212,7 @@ public class Keyspace {
     public Applied list(RangeRequest request) throws IOException {
         checkThatOpen();
         check(request);
-        return RangeRead.list(versions, budget, request, counters.getRevision());
+        return RangeRead.list(versions, cache, budget, request, counters.getRevision());
     }
 
     /** Answers a range with its first keys; see {@link RangeRead#part}. */

@@ -45,11 +45,13 @@ public final class ListEncoder {
 
     private final Table table;
     private final RowKeys rows;
+    private final CachedChanges cache;
     private final Slot[] slots;
 
-    private ListEncoder(Table table, RowKeys rows, List<Versions.Found> keys) {
+    private ListEncoder(Table table, RowKeys rows, CachedChanges cache, List<Versions.Found> keys) {
         this.table = table;
         this.rows = rows;
+        this.cache = cache;
         this.slots = new Slot[keys.size()];
         for (int i = 0; i < slots.length; i++) {
             Slot slot = new Slot();
@@ -70,9 +72,10 @@ public final class ListEncoder {
      * @return empty, with nothing counted, if the rows exceed the budget, or one is missing or not as its version describes
      *     it. {@link Versions#values} then gives the exact result or error
      */
-    static Optional<ByteString> encode(Table table, RowKeys rows, ReadBudget budget, List<Versions.Found> keys)
+    static Optional<ByteString> encode(
+            Table table, RowKeys rows, CachedChanges cache, ReadBudget budget, List<Versions.Found> keys)
             throws IOException {
-        ListEncoder list = new ListEncoder(table, rows, keys);
+        ListEncoder list = new ListEncoder(table, rows, cache, keys);
         long bytes = 0;
         for (Slot slot : list.slots) {
             bytes += slot.capacity;
@@ -82,10 +85,7 @@ public final class ListEncoder {
         }
         budget.expect(bytes, keys.size());
         list.allocate();
-        AdjacentValues.read(table, rows, keys, (position, row) -> {
-            Slot slot = list.slots[position];
-            slot.hasRow = row.copyTo(slot.piece, slot.offset, slot.capacity) == slot.capacity;
-        });
+        list.copyWithoutLookups();
         Optional<ByteString> encoded = list.fill();
         if (encoded.isPresent()) {
             for (Slot slot : list.slots) {
@@ -107,6 +107,34 @@ public final class ListEncoder {
                 slots[i].piece = piece;
             }
         }
+    }
+
+    /** Fills the slots whose rows are cached, or adjacent in the database. */
+    private void copyWithoutLookups() throws IOException {
+        List<Slot> missing = new ArrayList<>();
+        List<Versions.Found> keys = new ArrayList<>();
+        for (Slot slot : slots) {
+            if (slot.found.version().hasValue()) {
+                continue;
+            }
+            slot.hasRow = cache.copy(slot.found.version(), slot.piece, slot.offset);
+            if (!slot.hasRow) {
+                missing.add(slot);
+                keys.add(slot.found);
+            }
+        }
+        AdjacentValues.read(table, rows, keys, (position, row) -> {
+            Slot slot = missing.get(position);
+            slot.hasRow = accept(slot, slot.offset, row.copyTo(slot.piece, slot.offset, slot.capacity));
+        });
+    }
+
+    /** Returns whether a row from the database has the expected length, and then offers it to the cache. */
+    private boolean accept(Slot slot, int at, int length) {
+        if (length == slot.capacity) {
+            cache.offer(slot.found.version(), slot.piece, at);
+        }
+        return length == slot.capacity;
     }
 
     /** Writes each key directly behind the one before. That is never behind its slot, so later slots stay intact. */
@@ -133,7 +161,7 @@ public final class ListEncoder {
         if (!slot.hasRow) {
             KeyVersion version = slot.found.version();
             byte[] key = rows.change(version.getModRevision(), version.getChange());
-            return table.copy(key, slot.piece, at, slot.capacity) == slot.capacity;
+            return accept(slot, at, table.copy(key, slot.piece, at, slot.capacity));
         }
         if (at != slot.offset) {
             System.arraycopy(slot.piece, slot.offset, slot.piece, at, slot.capacity);

@@ -38,7 +38,9 @@ final class RangeRead {
     private long count;
     private long partBytes;
     private long copiedBytes;
-    private boolean encodes;
+    /** Null unless the keys and values are to be encoded. */
+    private CachedChanges cache;
+
     private Optional<ByteString> encodedKvs = Optional.empty();
 
     private RangeRead(Versions versions, ReadBudget budget, RangeRequest request) {
@@ -54,9 +56,10 @@ final class RangeRead {
     }
 
     /** As {@link #run}, with the keys and values encoded where possible. */
-    static Applied list(Versions versions, ReadBudget budget, RangeRequest request, long revision) throws IOException {
+    static Applied list(Versions versions, CachedChanges cache, ReadBudget budget, RangeRequest request, long revision)
+            throws IOException {
         RangeRead read = new RangeRead(versions, budget, request);
-        read.encodes = true;
+        read.cache = cache;
         RangeResponse rest = read.run().build();
         return new Applied(rest, revision, read.encodedKvs.orElse(ByteString.EMPTY));
     }
@@ -95,7 +98,7 @@ final class RangeRead {
             keys.forEach(one -> answer.addKvs(Versions.keyValue(one.key(), one.version())));
             return answer;
         }
-        encodedKvs = encodes ? versions.encodedValues(keys) : Optional.empty();
+        encodedKvs = cache != null ? versions.encodedValues(keys, cache) : Optional.empty();
         if (encodedKvs.isPresent()) {
             return answer;
         }

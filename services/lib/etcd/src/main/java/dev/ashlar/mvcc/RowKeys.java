@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 
 /**
  * Layout of a keyspace's rows. A row's key begins with {@value #KEYSPACES}, the number of the keyspace (4 bytes) and one
@@ -183,7 +184,19 @@ public final class RowKeys {
 
     /** The key in a row of {@link #NEWEST}. */
     public static ByteString keyOfNewest(byte[] row) {
-        return ByteString.copyFrom(row, PREFIX_BYTES, row.length - PREFIX_BYTES);
+        return UnsafeByteOperations.unsafeWrap(row, PREFIX_BYTES, row.length - PREFIX_BYTES);
+    }
+
+    public static boolean isChange(byte[] row) {
+        return row.length == PREFIX_BYTES + PLACE_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == CHANGE;
+    }
+
+    public static int keyspaceOfChange(byte[] row) {
+        return ByteBuffer.wrap(row).getInt(1);
+    }
+
+    public static long revisionOfChange(byte[] row) {
+        return ByteBuffer.wrap(row).getLong(PREFIX_BYTES);
     }
 
     /** As {@link #keyOfNewest}, in an array. */

@@ -114,8 +114,8 @@ public final class Versions {
     }
 
     /** As {@link #values}, by {@link ListEncoder#encode}. */
-    Optional<ByteString> encodedValues(List<Found> keys) throws IOException {
-        return ListEncoder.encode(table, rows, budget, keys);
+    Optional<ByteString> encodedValues(List<Found> keys, CachedChanges cache) throws IOException {
+        return ListEncoder.encode(table, rows, cache, budget, keys);
     }
 
     /** A key with the value that it had in a version; empty when a compaction has deleted the value. */

@@ -79,7 +79,12 @@ public class StoreMemory {
         return budget;
     }
 
-    /** RocksDB's block cache, in bytes. */
+    /** The part of the block cache's memory that caches values for lists. The heap limits it, as all direct buffers. */
+    public long valueCacheBytes() {
+        return Math.min(blockCacheBytes / 4, heapBytes / 16);
+    }
+
+    /** RocksDB's block cache together with the value cache, in bytes. */
     public long blockCacheBytes() {
         return blockCacheBytes;
     }

@@ -20,6 +20,7 @@ import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.Applied;
 import dev.ashlar.mvcc.DeletionSize;
 import dev.ashlar.mvcc.EtcdException;
+import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.mvcc.Overlay;
 import dev.ashlar.mvcc.RowKeys;
@@ -149,6 +150,16 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
     protected final void keyspacesToBeWritten() {
         timer.beginWrite();
         reader().beginWrite();
+        for (int number : changed) {
+            // Later turns may reuse the revisions that this one takes back.
+            long revision = keyspaces
+                    .flatMap(all -> all.get(number))
+                    .map(Keyspace::revision)
+                    .orElse(0L);
+            if (revision < visible.revision(number)) {
+                reader().beginRewrite();
+            }
+        }
     }
 
     /** Must be called when a turn was written. */
@@ -217,6 +228,10 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
 
         @Override
         public void put(byte[] key, byte[] value) {
+            if (RowKeys.isChange(key)
+                    && RowKeys.revisionOfChange(key) <= visible.revision(RowKeys.keyspaceOfChange(key))) {
+                reader().beginRewrite();
+            }
             turn.put(key, value);
             cache.changed(stateInCache, key, Optional.of(value));
         }

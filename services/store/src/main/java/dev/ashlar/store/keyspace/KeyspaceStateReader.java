@@ -22,6 +22,7 @@ public class KeyspaceStateReader implements KeyspaceReader {
     protected final StateDatabase database;
     private final VisibleKeyspaces visible;
     private final Table newest;
+    private final CacheEpoch epoch = new CacheEpoch();
     private volatile Runnable listener = () -> {};
 
     /** Whether the rows may be newer than {@link #visible} tells. */
@@ -33,11 +34,22 @@ public class KeyspaceStateReader implements KeyspaceReader {
         this.newest = new NewestRows(database);
     }
 
+    /** Makes lists use the cache of the process. */
+    public final void cacheValuesIn(ValueCache cache) {
+        epoch.use(cache);
+    }
+
+    /** Announces that positions in a keyspace's history may get other contents. */
+    void beginRewrite() {
+        epoch.beginRewrite();
+    }
+
     void beginWrite() {
         isWriting = true;
     }
 
     void endWrite() {
+        epoch.endWrite();
         isWriting = false;
         listener.run();
     }
@@ -69,8 +81,10 @@ public class KeyspaceStateReader implements KeyspaceReader {
 
     @Override
     public final <T> T readKeyspace(int number, Read<T> read) throws IOException {
+        long stamp = epoch.stamp();
         try (StateView view = database.openView()) {
-            return readKeyspace(view, number, read);
+            Keyspace keyspace = Keyspace.view(rowsOf(view), number);
+            return read.from(keyspace.cachedBy(epoch.of(stamp, view.origin(), number, keyspace.revision())));
         }
     }
 

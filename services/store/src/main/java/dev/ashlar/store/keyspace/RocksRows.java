@@ -1,6 +1,7 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 import org.rocksdb.RocksIterator;
@@ -21,10 +22,40 @@ abstract class RocksRows implements Table {
         boolean visit(byte[] key, Value value, LongSupplier tombstones) throws IOException;
     }
 
-    private record CurrentValue(RocksIterator iterator) implements Value {
+    /** The row at an iterator. A long scan of short rows reads them through a buffer, since JNI is slow to create arrays. */
+    private static final class CurrentRow implements Value {
+        private static final int UNBUFFERED_ROWS = 16;
+        private static final int BUFFER_BYTES = 1_280;
+
+        private final RocksIterator iterator;
+        private long keys;
+        /** Null during the first rows, and after a row that did not fit. */
+        private byte[] buffer;
+
+        CurrentRow(RocksIterator iterator) {
+            this.iterator = iterator;
+        }
+
+        byte[] key() {
+            if (keys++ == UNBUFFERED_ROWS) {
+                buffer = new byte[BUFFER_BYTES];
+            }
+            byte[] key = buffer == null ? null : buffered(iterator.key(buffer));
+            return key == null ? iterator.key() : key;
+        }
+
         @Override
         public byte[] bytes() {
-            return iterator.value();
+            byte[] value = buffer == null ? null : buffered(iterator.value(buffer));
+            return value == null ? iterator.value() : value;
+        }
+
+        private byte[] buffered(int length) {
+            if (length > BUFFER_BYTES) {
+                buffer = null;
+                return null;
+            }
+            return Arrays.copyOf(buffer, length);
         }
 
         @Override
@@ -60,12 +91,12 @@ abstract class RocksRows implements Table {
             } else {
                 iterator.seekToLast();
             }
-            Value value = new CurrentValue(iterator);
+            CurrentRow row = new CurrentRow(iterator);
             long rows = 0;
             byte[] end = isForward ? high : low;
             for (; iterator.isValid(); rows++) {
-                byte[] key = iterator.key();
-                if (!visitor.visit(key, value, tombstones)) {
+                byte[] key = row.key();
+                if (!visitor.visit(key, row, tombstones)) {
                     end = key;
                     break;
                 }

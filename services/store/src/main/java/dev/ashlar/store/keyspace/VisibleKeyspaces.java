@@ -61,6 +61,12 @@ public final class VisibleKeyspaces {
         return Optional.ofNullable(byNumber.get(number));
     }
 
+    /** The revision of a keyspace; 0 when it does not exist. */
+    long revision(int number) {
+        Seen seen = byNumber.get(number);
+        return seen == null ? 0 : seen.revision();
+    }
+
     /** Whether a keyspace has existed and does no more. A new replica knows of none yet. */
     public boolean wasDeleted(int number) {
         return number <= list.getLastNumber() && !byNumber.containsKey(number);

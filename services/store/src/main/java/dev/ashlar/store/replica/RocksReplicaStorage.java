@@ -2,6 +2,7 @@ package dev.ashlar.store.replica;
 
 import java.io.IOException;
 import java.nio.file.Path;
+
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -15,6 +16,7 @@ import dev.ashlar.raft.state.RocksStateMachine;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.keyspace.RowCache;
+import dev.ashlar.store.keyspace.ValueCache;
 import dev.ashlar.store.kv.KvStateMachine;
 import dev.ashlar.store.legacy.Formats1To3;
 
@@ -28,6 +30,7 @@ public class RocksReplicaStorage implements ReplicaStorage {
     private final StoreConfig config;
     private final StoreMemory memory;
     private final RowCache cache = new RowCache();
+    private final ValueCache values;
     private RocksResources resources;
 
     @Inject
@@ -35,6 +38,7 @@ public class RocksReplicaStorage implements ReplicaStorage {
         this.config = config;
         this.vertx = vertx;
         this.memory = memory;
+        this.values = new ValueCache(memory.valueCacheBytes());
     }
 
     @Override
@@ -45,12 +49,14 @@ public class RocksReplicaStorage implements ReplicaStorage {
     @Override
     public State openState(Path directory) throws IOException {
         KvStateMachine machine = KvStateMachine.open(resources(), cache, new Formats1To3(), directory);
+        machine.reader().cacheValuesIn(values);
         return new State(machine, machine.reader());
     }
 
     private synchronized RocksResources resources() {
         if (resources == null) {
-            resources = new RocksResources(RocksResources.Budget.of(memory.blockCacheBytes(), memory.memtableBytes()));
+            long blockBytes = memory.blockCacheBytes() - values.capacityBytes();
+            resources = new RocksResources(RocksResources.Budget.of(blockBytes, memory.memtableBytes()));
         }
         return resources;
     }

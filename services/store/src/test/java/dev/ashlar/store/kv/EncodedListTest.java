@@ -4,20 +4,28 @@ import java.io.IOException;
 import java.util.Random;
 
 import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDB;
 
 import dev.ashlar.etcd.call.Answers;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
 import dev.ashlar.etcd.proto.ResponseHeader;
+import dev.ashlar.etcd.proto.Restoration;
+import dev.ashlar.etcd.proto.SavedKey;
+import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.mvcc.Applied;
+import dev.ashlar.raft.SnapshotFiles;
+import dev.ashlar.store.keyspace.ValueCache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +34,8 @@ class EncodedListTest {
     private static final int KEYS = 150;
     private static final long LEASE = -7;
     private static final int[] VALUE_BYTES = {0, 100, 1_023, 1_025, 2_048, 2_048, 16_360, 70_000};
+    private static final RangeRequest ALL =
+            RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(KEYS)).build();
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setRevision(1).build();
 
@@ -33,7 +43,7 @@ class EncodedListTest {
     @ValueSource(longs = {1, 2, 3})
     void randomListsOfRandomHistoriesAreEqual(long seed) throws Exception {
         Random random = new Random(seed);
-        try (KvFixture kv = new KvFixture()) {
+        try (KvFixture kv = cached()) {
             kv.etcd(KeyspaceCommand.newBuilder()
                     .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600)));
             long compacted = 1;
@@ -53,6 +63,102 @@ class EncodedListTest {
             }
             assertThat(listed).isGreaterThan(1_000);
         }
+    }
+
+    @Test
+    void aRestoreThatReusesAPositionIsNotListedFromTheCache() throws IOException {
+        try (KvFixture kv = cached()) {
+            put(kv, "a");
+            warm(kv);
+
+            restore(kv, "b");
+
+            warm(kv);
+        }
+    }
+
+    @Test
+    void aReaderFromBeforeARestoreDoesNotFillTheCacheForLaterOnes() throws IOException {
+        try (KvFixture kv = cached()) {
+            put(kv, "a");
+
+            kv.shard.reader().readKeyspace(0, before -> {
+                restore(kv, "b");
+                assertThat(before.list(ALL)).isEqualTo(before.list(ALL));
+                warm(kv);
+                assertThat(before.list(ALL).encodedKvs().toStringUtf8()).endsWith("aaa");
+                return true;
+            });
+        }
+    }
+
+    @Test
+    void anInstalledSnapshotIsNotListedFromTheCache() throws IOException {
+        try (KvFixture kv = cached();
+                KvFixture other = new KvFixture()) {
+            put(kv, "a");
+            put(other, "b");
+            warm(kv);
+
+            try (SnapshotFiles files = other.shard.snapshot()) {
+                kv.shard.install(files.directory());
+            }
+
+            warm(kv);
+        }
+    }
+
+    @Test
+    void ordinaryWritesLeaveCachedValuesWithoutLookups() throws Exception {
+        try (KvFixture kv = cached();
+                RocksDB probe = RocksDB.open(kv.root.resolve("probe").toString())) {
+            put(kv, "a");
+            assertThat(bytesLookedUp(kv, probe)).isGreaterThan(2_048);
+            warm(kv);
+
+            kv.one(KvFixture.put("other", "x"));
+
+            assertThat(bytesLookedUp(kv, probe)).isLessThan(2_048);
+        }
+    }
+
+    /** RocksDB's counters belong to the thread, so any database shows them. */
+    private static long bytesLookedUp(KvFixture kv, RocksDB probe) throws IOException {
+        probe.getPerfContext().reset();
+        kv.shard.reader().readKeyspace(0, keyspace -> keyspace.list(ALL));
+        return probe.getPerfContext().getReadBytes();
+    }
+
+    private static KvFixture cached() throws IOException {
+        KvFixture kv = new KvFixture();
+        kv.shard.reader().cacheValuesIn(new ValueCache(1 << 20));
+        return kv;
+    }
+
+    /** Checks the list of the only key until it comes from the cache. */
+    private static void warm(KvFixture kv) throws IOException {
+        for (int i = 0; i < 3; i++) {
+            assertThat(compare(kv, ALL)).isOne();
+        }
+    }
+
+    private static void put(KvFixture kv, String letter) throws IOException {
+        kv.etcd(KeyspaceCommand.newBuilder()
+                .setPut(PutRequest.newBuilder().setKey(key(0)).setValue(ByteString.copyFromUtf8(letter.repeat(2_048)))));
+    }
+
+    /** Replaces the only key by one that differs in nothing but the bytes of its value. */
+    private static void restore(KvFixture kv, String letter) throws IOException {
+        Applied before = kv.shard.reader().readKeyspace(0, keyspace -> keyspace.range(ALL));
+        KeyValue.Builder saved = ((RangeResponse) before.answer())
+                .getKvs(0).toBuilder().setValue(ByteString.copyFromUtf8(letter.repeat(2_048)));
+        kv.etcd(KeyspaceCommand.newBuilder()
+                .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key(0))));
+        kv.etcd(KeyspaceCommand.newBuilder()
+                .setRestoration(Restoration.newBuilder()
+                        .setBackup(letter)
+                        .addRows(SavedRow.newBuilder().setKey(SavedKey.newBuilder().setKv(saved)))
+                        .addRows(SavedRow.newBuilder().setRevision(10))));
     }
 
     /** Returns the number of listed keys. */

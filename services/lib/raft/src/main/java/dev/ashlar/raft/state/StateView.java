@@ -26,6 +26,11 @@ public final class StateView implements AutoCloseable {
         this.close = close;
     }
 
+    /** Identity of the opened database. Views from before and after the installation of a snapshot have different ones. */
+    public Object origin() {
+        return db;
+    }
+
     Snapshot snapshot() {
         return snapshot;
     }
