@@ -18,9 +18,9 @@ final class ParallelReads implements AutoCloseable {
     static final int THREADS = 8;
 
     /** More than a read from the page cache takes, and less than one from an SSD. */
-    private static final long SLOW_READ_NANOS = 50_000;
+    private static final long SLOW_READ_NANOS = 30_000;
 
-    private static final long GRACE_NANOS = 2_000_000;
+    private static final long GRACE_NANOS = 1_000_000;
 
     private final LongSupplier nanoTime;
     /** Null until reads are slow. */
