@@ -58,6 +58,7 @@ public final class DataDirectory implements AutoCloseable {
     // Directory that exists in every new file system.
     private static final String LOST_AND_FOUND = "lost+found";
     private static final String DAMAGED = "damaged";
+    private static final String DAMAGED_NEW = "damaged.new";
 
     /** Files with which a directory still counts as empty. */
     private static final Set<String> NO_DATA = Set.of(LOCK, DISK_NEW, LOST_AND_FOUND, DAMAGED);
@@ -238,27 +239,34 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Moves all data into the folder {@code damaged}, in the place of an earlier one, so that the next process starts with
-     * a new disk id. This process must then exit. The disk id goes first: after a crash, the remains are refused instead
-     * of being used under the old identity (S5).
+     * a new disk id. This process must then exit. The disk id goes first, so that the remains are never used under the
+     * old identity (S5). The folder gets its name last, so that the next process can complete the move after a crash.
      *
      * @return the folder
      */
     public synchronized Path setAside() throws IOException {
-        Path aside = path.resolve(DAMAGED);
-        FileTree.delete(aside);
-        Files.createDirectory(aside);
+        FileTree.delete(path.resolve(DAMAGED));
+        FileTree.delete(path.resolve(DAMAGED_NEW));
+        Path aside = Files.createDirectory(path.resolve(DAMAGED_NEW));
         Files.move(path.resolve(DISK), aside.resolve(DISK));
+        completeSetAside(path);
+        return path.resolve(DAMAGED);
+    }
+
+    private static void completeSetAside(Path path) throws IOException {
+        Path aside = path.resolve(DAMAGED_NEW);
         try (FileChannel directory = FileChannel.open(path, StandardOpenOption.READ);
                 Stream<Path> files = Files.list(path)) {
             directory.force(true);
             for (Path file : files.toList()) {
-                if (!NO_DATA.contains(file.getFileName().toString())) {
+                if (!file.equals(aside) && !NO_DATA.contains(file.getFileName().toString())) {
                     Files.move(file, aside.resolve(file.getFileName()));
                 }
             }
             directory.force(true);
+            Files.move(aside, path.resolve(DAMAGED));
+            directory.force(true);
         }
-        return aside;
     }
 
     /** Releases the lock. */
@@ -298,6 +306,9 @@ public final class DataDirectory implements AutoCloseable {
     private static Disk disk(Path path) throws IOException {
         Path file = path.resolve(DISK);
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            if (Files.exists(path.resolve(DAMAGED_NEW).resolve(DISK))) {
+                completeSetAside(path);
+            }
             refuseStrangers(path);
             return createDisk(path);
         }

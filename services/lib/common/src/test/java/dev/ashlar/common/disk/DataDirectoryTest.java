@@ -1,5 +1,6 @@
 package dev.ashlar.common.disk;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +29,54 @@ class DataDirectoryTest {
         }
         try (DataDirectory other = DataDirectory.open(temp.resolve("other"))) {
             assertThat(other.diskId()).isNotEqualTo(first);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disk", "disk wal", "disk wal state"})
+    void completesSettingAsideAfterAKill(String moved) throws IOException {
+        String damagedId = startWithData();
+        Path aside = Files.createDirectory(temp.resolve("damaged.new"));
+        for (String name : moved.split(" ", -1)) {
+            Files.move(temp.resolve(name), aside.resolve(name));
+        }
+
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.diskId()).isNotEqualTo(damagedId);
+        }
+
+        assertThat(temp.toFile().list()).containsOnly("lock", "disk", "damaged");
+        assertThat(temp.resolve("damaged").toFile().list()).containsOnly("disk", "wal", "state");
+    }
+
+    @Test
+    void keepsItsIdentityAfterAKillBeforeTheFirstMove() throws IOException {
+        String id = startWithData();
+        Files.createDirectory(temp.resolve("damaged.new"));
+
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            assertThat(directory.diskId()).isEqualTo(id);
+            assertThat(directory.setAside().toFile().list()).containsOnly("disk", "wal", "state");
+        }
+    }
+
+    @Test
+    void refusesDataWithoutADiskIdAlthoughEarlierDataWasSetAside() throws IOException {
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            directory.setAside();
+        }
+        startWithData();
+
+        Files.delete(temp.resolve("disk"));
+
+        assertThatThrownBy(() -> DataDirectory.open(temp)).hasMessageContaining("but no file 'disk'");
+    }
+
+    private String startWithData() throws IOException {
+        try (DataDirectory directory = DataDirectory.open(temp)) {
+            Files.createDirectory(temp.resolve("wal"));
+            Files.createDirectory(temp.resolve("state"));
+            return directory.diskId();
         }
     }
 
