@@ -16,14 +16,23 @@ import dev.ashlar.common.memory.Resource;
 @Singleton
 class BudgetMetrics {
     void register(@Observes StartupEvent started, StoreMemory memory, MeterRegistry registry) {
-        Budget budget = memory.budget();
+        register(memory.budget(), registry);
+    }
+
+    /** The metric for streams counts all of them, although those of keep-alives have a pool of their own. */
+    private static long reserved(Budget budget, Resource resource) {
+        return budget.reserved(resource)
+                + (resource == Resource.STREAMS ? budget.reserved(Resource.KEEP_ALIVE_STREAMS) : 0);
+    }
+
+    static void register(Budget budget, MeterRegistry registry) {
         for (Resource resource : Resource.values()) {
             String name = resource.name().toLowerCase(Locale.ROOT);
             Gauge.builder("ashlar_budget_capacity", budget, all -> all.capacity(resource))
                     .description("Amount of a resource that all clients together may use")
                     .tag("resource", name)
                     .register(registry);
-            Gauge.builder("ashlar_budget_reserved", budget, all -> all.reserved(resource))
+            Gauge.builder("ashlar_budget_reserved", budget, all -> reserved(all, resource))
                     .description("Amount of a resource that clients use now")
                     .tag("resource", name)
                     .register(registry);
