@@ -358,7 +358,7 @@ public class CoordinatorNode {
 
     /** Gives up a damaged disk if the other coordinators can replace it, as they replace a lost one. */
     private void exitToRejoin(String damage) throws IOException, InterruptedException {
-        if (!mayRejoin()) {
+        if (!Rejoin.isSafe(config.name(), content.formation().orElseThrow(), config.expect(), askPeers())) {
             throw new IOException(
                     damage + ". Nothing was changed. This coordinator rebuilds itself when it starts while"
                             + " a majority of the coordinators serves");
@@ -369,10 +369,6 @@ public class CoordinatorNode {
                         + " others as a new member. The damage: %s",
                 aside, damage);
         exit();
-    }
-
-    private boolean mayRejoin() throws InterruptedException {
-        return Rejoin.isSafe(config.name(), content.formation().orElseThrow(), config.expect(), askPeers());
     }
 
     private void decideFormation() throws IOException, InterruptedException {
@@ -455,10 +451,12 @@ public class CoordinatorNode {
     }
 
     private void checkForFaults() throws InterruptedException {
+        running.group().checkDiskSpace();
         String fault = running.group().fault();
         if (!fault.isEmpty()) {
             exit("the Raft engine failed: " + fault);
-        } else if (running.group().alarms().contains(Alarms.STATE_DAMAGED) && mayRejoin()) {
+        } else if (running.group().alarms().contains(Alarms.STATE_DAMAGED)
+                && Rejoin.mayExit(config.name(), running.formation(), config.expect(), askPeers())) {
             exit("a file of the state is damaged, and the other coordinators can rebuild it");
         }
     }

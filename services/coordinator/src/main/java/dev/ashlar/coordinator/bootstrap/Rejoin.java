@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.bootstrap;
 
+import dev.ashlar.common.cluster.Alarms;
+import java.util.function.Predicate;
 import java.util.List;
 
 import dev.ashlar.common.cluster.BootstrapStatus;
@@ -16,11 +18,29 @@ public final class Rejoin {
      * @param expect the configured number of coordinators
      */
     public static boolean isSafe(String name, Formation formation, int expect, List<Answer> answers) {
+        return hasMajority(name, formation, expect, answers, _ -> true);
+    }
+
+    /**
+     * Whether a damaged coordinator that still votes may exit to rejoin. The remaining majority must store entries. Several
+     * damaged coordinators exit in the order of their names, since none of them could start again without a majority.
+     */
+    public static boolean mayExit(String name, Formation formation, int expect, List<Answer> answers) {
+        return hasMajority(name, formation, expect, answers, other -> {
+            List<String> alarms = other.process().alarms();
+            boolean exitsFirst = alarms.contains(Alarms.STATE_DAMAGED) && other.name().compareTo(name) < 0;
+            return !exitsFirst && !alarms.contains(Alarms.DISK_FULL) && !alarms.contains(Alarms.DISK_SLOW);
+        });
+    }
+
+    private static boolean hasMajority(
+            String name, Formation formation, int expect, List<Answer> answers, Predicate<BootstrapStatus> counts) {
         long serving = answers.stream()
                 .flatMap(answer -> answer.status().stream())
                 .filter(other -> other.clusterId().equals(formation.clusterId())
                         && !other.name().equals(name)
                         && other.process().phase().equals(Phase.SERVING.word()))
+                .filter(counts)
                 .map(BootstrapStatus::name)
                 .distinct()
                 .count();

@@ -210,8 +210,11 @@ public final class Control {
         if (store.isEmpty()) {
             return GateAnswer.of(List.of());
         }
-        GateAnswer answer = leading.stops()
-                .requestStop(state, leading.observations().snapshot(), store.get(), monotonicMs.getAsLong());
+        Observed observed = leading.observations().snapshot();
+        if (process.confirms()) {
+            return leading.stops().confirmStop(state, observed, store.get(), monotonicMs.getAsLong());
+        }
+        GateAnswer answer = leading.stops().requestStop(state, observed, store.get(), monotonicMs.getAsLong());
         if (!answer.reasons().isEmpty() && leading.isNew(store.get())) {
             String reasons = String.join("; ", answer.reasons());
             propose(
@@ -298,7 +301,8 @@ public final class Control {
         leading.observations().refresh(state, nowMs);
         Observed observed = leading.observations().snapshot();
         List<ClusterCommand> commands = state.initialized()
-                ? new ArrayList<>(ControlLoops.decide(state, observed, repairAfterMs, nowMs, wallMs.getAsLong()))
+                ? new ArrayList<>(ControlLoops.decide(
+                        state, observed, leading.stops().handedOver(state), repairAfterMs, nowMs, wallMs.getAsLong()))
                 : List.of(initialize);
         if (state.initialized()) {
             commands.addAll(damageEvents(leading, state, observed));

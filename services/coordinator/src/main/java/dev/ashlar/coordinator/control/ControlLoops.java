@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.control;
 
+import dev.ashlar.common.StoreId;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,7 +32,7 @@ public final class ControlLoops {
      * @param atMs wall clock, for the journal
      */
     public static List<ClusterCommand> decide(
-            ClusterState state, Observed observed, long repairAfterMs, long nowMs, long atMs) {
+            ClusterState state, Observed observed, Set<StoreId> handedOver, long repairAfterMs, long nowMs, long atMs) {
         if (!state.initialized()) {
             return List.of();
         }
@@ -41,7 +43,7 @@ public final class ControlLoops {
         commands.addAll(Repair.decide(state, observed, repairAfterMs, nowMs, atMs));
         Balance.decide(state, observed, nowMs, atMs).ifPresent(commands::add);
         commands.addAll(LeaderSpread.decide(state, observed, nowMs, atMs));
-        commands.addAll(LeaderMoves.decide(state, observed, nowMs, atMs));
+        commands.addAll(LeaderMoves.decide(state, observed, handedOver, nowMs, atMs));
         return commands;
     }
 }

@@ -140,6 +140,11 @@ public final class ClusterGroup implements AutoCloseable {
         return host.diskFull();
     }
 
+    /** See {@link RaftHost#checkDiskSpace}. */
+    public void checkDiskSpace() {
+        host.checkDiskSpace();
+    }
+
     /** The raised {@link Alarms} of this coordinator. */
     public List<String> alarms() {
         List<String> alarms = new ArrayList<>();

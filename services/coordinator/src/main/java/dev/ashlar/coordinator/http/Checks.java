@@ -90,7 +90,7 @@ final class Checks {
         if (process == null) {
             throw bad("the body is missing");
         }
-        return new StopRequest(text("disk_id", process.diskId()), process.incarnation());
+        return new StopRequest(text("disk_id", process.diskId()), process.incarnation(), process.confirms());
     }
 
     private static StoreEvent valid(StoreEvent notice) {

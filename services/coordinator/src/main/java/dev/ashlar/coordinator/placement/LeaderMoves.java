@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.placement;
 
+import dev.ashlar.common.StoreId;
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +37,9 @@ import dev.ashlar.coordinator.state.ShardRecord;
 public final class LeaderMoves {
     private LeaderMoves() {}
 
-    public static List<ClusterCommand> decide(ClusterState state, Observed observed, long nowMs, long atMs) {
+    /** @param handedOver stores that have given up their leaderships to stop; they get none back */
+    public static List<ClusterCommand> decide(
+            ClusterState state, Observed observed, Set<StoreId> handedOver, long nowMs, long atMs) {
         List<ClusterCommand> commands = new ArrayList<>();
         int running = 0;
         for (ShardChange change : state.changes().values()) {
@@ -48,6 +52,11 @@ public final class LeaderMoves {
         for (ShardRecord shard : state.shards().values()) {
             if (running >= Timing.TRANSFERS_MAX) {
                 break;
+            }
+            if (shard.replica(shard.preferredLeader())
+                    .filter(target -> handedOver.contains(target.store()))
+                    .isPresent()) {
+                continue;
             }
             Optional<ClusterCommand> start = start(state, shard, observed, nowMs, atMs);
             start.ifPresent(commands::add);

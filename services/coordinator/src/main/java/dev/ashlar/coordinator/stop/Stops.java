@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.stop;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +20,8 @@ import dev.ashlar.coordinator.stop.StoreStop.Question;
  * <ol>
  *   <li>A store that was allowed to stop counts as gone at once, until it has started again: its next heartbeat may be
  *       a second away, and another store may ask before that.
+ *   <li>The store then transfers its leaderships, and has the permission {@linkplain #confirmStop confirmed}. If it gets no
+ *       confirmation, it asks anew and so returns the permission.
  *   <li>A coordinator that was allowed to stop counts as gone for {@link #COORDINATOR_STOPS_MS}. After that time it is
  *       either silent or back.
  *   <li>When all stores are gone, the leading coordinator stops after the others, or {@link #COORDINATOR_STOPS_MS} after
@@ -36,11 +39,22 @@ public final class Stops {
     /** How long after its last request to stop a store is listed as waiting. */
     private static final long WAITS_MS = 5_000;
 
+    /** A heartbeat that arrives this soon after a request may have been sent before it. */
+    private static final long TRANSIT_MS = 100;
+
+    private static final long ANY_TIME = Long.MIN_VALUE;
+
     /** A store whose request to stop was refused. */
     private record Waiting(List<String> reasons, long askedMs) {}
 
     /** Stores that were allowed to stop, with the incarnation that asked. */
     private final Map<StoreId, Long> stores = new HashMap<>();
+
+    /** Stores that have given up their leaderships to stop, with their incarnation. */
+    private final Map<StoreId, Long> handedOver = new HashMap<>();
+
+    /** When a store first asked for the confirmation of its present permission. */
+    private final Map<StoreId, Long> confirmingSinceMs = new HashMap<>();
 
     private final Map<String, Long> coordinatorsSinceMs = new HashMap<>();
     /** When this coordinator first asked to stop itself after all stores had gone; 0 when it did not. */
@@ -51,18 +65,21 @@ public final class Stops {
 
     /** The gate of a store: whether all its shards would serve without it. Records nothing. */
     public synchronized GateAnswer mayStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
-        return GateAnswer.of(StoreStop.blockers(Question.GATE, state, observed, stopping(state), store, nowMs));
+        return GateAnswer.of(StoreStop.blockers(Question.GATE, state, observed, stopping(state), store, ANY_TIME, nowMs));
     }
 
     /** Answers the request of a store process to stop. After a permission, the store counts as stopping. */
     public synchronized GateAnswer requestStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
+        if (confirmingSinceMs.remove(store.id()) != null) {
+            stores.remove(store.id());
+        }
         Set<StoreId> stopping = stopping(state);
         GateAnswer answer = GateAnswer.of(
                 stopping.contains(store.id())
                         ? List.of()
                         : quorum.blockers(
                                 store.id().toString(),
-                                slow -> StoreStop.blockers(question(slow), state, observed, stopping, store, nowMs),
+                                slow -> StoreStop.blockers(question(slow), state, observed, stopping, store, ANY_TIME, nowMs),
                                 nowMs));
         if (answer.reasons().isEmpty()) {
             stores.put(store.id(), store.incarnation());
@@ -73,16 +90,43 @@ public final class Stops {
         return answer;
     }
 
+    /**
+     * Whether a store's permission still holds by heartbeats that are newer than its first call of this method. Only those
+     * show a disk that had just filled up, or a voter that cannot reach the new leader.
+     */
+    public synchronized GateAnswer confirmStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
+        handedOver.put(store.id(), store.incarnation());
+        Set<StoreId> others = new HashSet<>(stopping(state));
+        if (!others.remove(store.id())) {
+            return GateAnswer.of(List.of("the permission to stop came from a former leading coordinator"));
+        }
+        long sinceMs = confirmingSinceMs.computeIfAbsent(store.id(), _ -> nowMs);
+        // Among slow voters, the store has already waited for its permission.
+        return GateAnswer.of(StoreStop.blockers(
+                Question.STOP_AMONG_SLOW, state, observed, others, store, sinceMs + TRANSIT_MS, nowMs));
+    }
+
+    /** The stores that have given up their leaderships to stop, and have not started again. */
+    public synchronized Set<StoreId> handedOver(ClusterState state) {
+        Set<StoreId> current = withoutRestarted(handedOver, state);
+        confirmingSinceMs.keySet().retainAll(current);
+        return Set.copyOf(current);
+    }
+
     private static Question question(boolean slowCounts) {
         return slowCounts ? Question.STOP_AMONG_SLOW : Question.STOP;
     }
 
     /** The stores that were allowed to stop and have not started again. */
     private Set<StoreId> stopping(ClusterState state) {
-        stores.entrySet().removeIf(entry -> state.store(entry.getKey())
+        return withoutRestarted(stores, state);
+    }
+
+    private static Set<StoreId> withoutRestarted(Map<StoreId, Long> incarnations, ClusterState state) {
+        incarnations.entrySet().removeIf(entry -> state.store(entry.getKey())
                 .filter(record -> record.incarnation() == entry.getValue())
                 .isEmpty());
-        return stores.keySet();
+        return incarnations.keySet();
     }
 
     /**

@@ -77,6 +77,7 @@ public final class StoreStop {
     private final Observed observed;
     private final Set<StoreId> stopping;
     private final StoreRecord store;
+    private final long reportedSinceMs;
     private final long nowMs;
     private final ShardReasons reasons = new ShardReasons();
 
@@ -86,12 +87,14 @@ public final class StoreStop {
             Observed observed,
             Set<StoreId> stopping,
             StoreRecord store,
+            long reportedSinceMs,
             long nowMs) {
         this.question = question;
         this.state = state;
         this.observed = observed;
         this.stopping = stopping;
         this.store = store;
+        this.reportedSinceMs = reportedSinceMs;
         this.nowMs = nowMs;
     }
 
@@ -99,6 +102,7 @@ public final class StoreStop {
      * Reasons against the stop, one line each; empty when the store may stop.
      *
      * @param stopping stores that were allowed to stop
+     * @param reportedSinceMs a voter counts only if its store has sent a heartbeat since this time
      */
     static List<String> blockers(
             Question question,
@@ -106,6 +110,7 @@ public final class StoreStop {
             Observed observed,
             Set<StoreId> stopping,
             StoreRecord store,
+            long reportedSinceMs,
             long nowMs) {
         List<ShardRecord> votes = state.shards().values().stream()
                 .filter(shard -> shard.on(store.id())
@@ -117,7 +122,7 @@ public final class StoreStop {
             return List.of("the leading coordinator was elected " + ledMs / 1_000
                     + " s ago and is still collecting heartbeats");
         }
-        StoreStop stop = new StoreStop(question, state, observed, stopping, store, nowMs);
+        StoreStop stop = new StoreStop(question, state, observed, stopping, store, reportedSinceMs, nowMs);
         votes.forEach(stop::checkShard);
         return stop.reasons.lines();
     }
@@ -216,9 +221,16 @@ public final class StoreStop {
             return VoterHealth.absent(Cause.PROCESS, "is stopping");
         }
         VoterHealth health = new ShardHealth(state, shard, observed, nowMs).of(voter);
-        boolean starting = health.cause() != Cause.PROCESS
-                && observed.store(voter.store()).orElseThrow().readySinceMs() > nowMs - READY_MS;
-        return starting ? VoterHealth.absent(Cause.PROCESS, "is starting") : health;
+        if (health.cause() == Cause.PROCESS) {
+            return health;
+        }
+        StoreSeen seen = observed.store(voter.store()).orElseThrow();
+        if (seen.readySinceMs() > nowMs - READY_MS) {
+            return VoterHealth.absent(Cause.PROCESS, "is starting");
+        }
+        return seen.lastMs() < reportedSinceMs
+                ? VoterHealth.absent(Cause.PROCESS, "has sent no new heartbeat")
+                : health;
     }
 
     private static String sentence(StoreId store, VoterHealth health) {

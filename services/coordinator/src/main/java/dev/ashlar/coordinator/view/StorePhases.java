@@ -73,7 +73,8 @@ public record StorePhases(
             return PhaseAndReason.STOPPED;
         }
         Optional<StoreSeen> seen = observed.store(store.id()).filter(last -> last.incarnation() == store.incarnation());
-        boolean stops = sinceRegistration(store, EventKinds.STORE_STOPPING)
+        // A store whose permission was not confirmed waits again.
+        boolean stops = (sinceRegistration(store, EventKinds.STORE_STOPPING) && !waiting.containsKey(store.id()))
                 || seen.filter(last -> last.state() == StoreState.DRAINING).isPresent();
         if (seen.isEmpty()) {
             return unheard(store, stops);

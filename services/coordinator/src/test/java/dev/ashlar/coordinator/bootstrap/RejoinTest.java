@@ -34,8 +34,24 @@ class RejoinTest {
         assertThat(Rejoin.isSafe("a", FORMATION, expect, answers)).isEqualTo(isSafe);
     }
 
-    private static Answer answer(String name, Phase phase, String cluster) {
-        ProcessReport process = new ProcessReport("1", 1, phase.word(), "", "", List.of());
+    @ParameterizedTest
+    @CsvSource({
+        "disk_degraded, descriptors_low, true",
+        "disk_degraded, state_damaged,   true",
+        "state_damaged, disk_degraded,   false",
+        "disk_degraded, disk_full,       false",
+        "disk_slow,     disk_degraded,   false",
+    })
+    void aRunningCoordinatorExitsOnlyIfTheOthersStayAndStoreEntries(String alarmOfA, String alarmOfC, boolean exits) {
+        List<Answer> answers = List.of(
+                answer("a", Phase.SERVING, FORMATION.clusterId(), alarmOfA),
+                answer("c", Phase.SERVING, FORMATION.clusterId(), alarmOfC));
+
+        assertThat(Rejoin.mayExit("b", FORMATION, 3, answers)).isEqualTo(exits);
+    }
+
+    private static Answer answer(String name, Phase phase, String cluster, String... alarms) {
+        ProcessReport process = new ProcessReport("1", 1, phase.word(), "", "", List.of(alarms));
         return new Answer(name, Optional.of(new BootstrapStatus(name, "", "", "", cluster, List.of(), 4, 0, process)));
     }
 }

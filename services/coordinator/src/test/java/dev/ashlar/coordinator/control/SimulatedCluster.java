@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.control;
 
+import java.util.Set;
 import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.ArrayList;
 import java.util.List;
@@ -288,7 +289,7 @@ final class SimulatedCluster {
     private void control() {
         inFlight.forEach(this::apply);
         observations.refresh(state, nowMs);
-        inFlight = ControlLoops.decide(state, observations.snapshot(), REPAIR_AFTER_MS, nowMs, nowMs);
+        inFlight = ControlLoops.decide(state, observations.snapshot(), Set.of(), REPAIR_AFTER_MS, nowMs, nowMs);
         if (!inFlight.isEmpty()) {
             lastCommandMs = nowMs;
         }

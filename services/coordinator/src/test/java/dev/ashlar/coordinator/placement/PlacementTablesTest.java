@@ -157,7 +157,7 @@ class PlacementTablesTest {
                                 + ": " + c.reason())
                         .collect(Collectors.joining(", ")))
                 .isEqualTo(expected);
-        assertThat(LeaderMoves.decide(state, observed, NOW, 1)).hasSize(transfers);
+        assertThat(LeaderMoves.decide(state, observed, Set.of(), NOW, 1)).hasSize(transfers);
     }
 
     private static StoreSeen withAlarm(StoreSeen seen, String alarm) {
@@ -217,7 +217,7 @@ class PlacementTablesTest {
                         seen.replica(), seen.term(), seen.sinceMs(), seen.heardMs(), leaderCommit, 0, seen.data()));
         Map<Integer, Long> notBefore = backoffS == 0 ? Map.of() : Map.of(0, NOW + backoffS * 1_000L);
         Observed observed = new Observed(0, stores, leaders, Map.of(), Map.of(), notBefore, Map.of(), Map.of(), Map.of());
-        assertThat(LeaderMoves.decide(state, observed, NOW, 1)).as(name).hasSize(moves ? 1 : 0);
+        assertThat(LeaderMoves.decide(state, observed, Set.of(), NOW, 1)).as(name).hasSize(moves ? 1 : 0);
 
         // The conditions for the start must hold whenever the order is given: the store may have announced its stop
         // since.
@@ -227,7 +227,7 @@ class PlacementTablesTest {
                 .flatMap(store -> StoreOrders.ordersFor(id(store), moving, observed, NOW).stream())
                 .toList();
         assertThat(orders).as(name + ", ordered").hasSize(moves || backoffS > 0 ? 1 : 0);
-        assertThat(LeaderMoves.decide(moving, observed, NOW, 1))
+        assertThat(LeaderMoves.decide(moving, observed, Set.of(), NOW, 1))
                 .as(name + ", over: it leads, or will not")
                 .hasSize(leader.equals("b") || word.equals("draining") ? 1 : 0);
     }
@@ -237,17 +237,17 @@ class PlacementTablesTest {
         ClusterState state = after(
                 placed(withStores(1, 3, "a", "b", "c"), "b a c"),
                 new ClusterCommand.StartTransfer("transfer_leader", 0, 1, 5, "ordered", "test", 1));
-        assertThat(LeaderMoves.decide(state, steady(state, "a"), NOW, 1)).isEmpty();
-        assertThat(LeaderMoves.decide(state, steady(state, "b"), NOW, 1))
+        assertThat(LeaderMoves.decide(state, steady(state, "a"), Set.of(), NOW, 1)).isEmpty();
+        assertThat(LeaderMoves.decide(state, steady(state, "b"), Set.of(), NOW, 1))
                 .singleElement()
                 .matches(c -> ((ClusterCommand.EndChange) c).ok());
-        assertThat(LeaderMoves.decide(state, steady(state, "a"), NOW + 15_000, 1))
+        assertThat(LeaderMoves.decide(state, steady(state, "a"), Set.of(), NOW + 15_000, 1))
                 .singleElement()
                 .matches(c -> !((ClusterCommand.EndChange) c).ok());
         ClusterState older = after(
                 placed(withStores(1, 3, "a", "b", "c"), "b a c"),
                 new ClusterCommand.StartTransfer("transfer_leader", 0, 1, 4, "ordered", "test", 1));
-        assertThat(LeaderMoves.decide(older, steady(older, "c"), NOW, 1))
+        assertThat(LeaderMoves.decide(older, steady(older, "c"), Set.of(), NOW, 1))
                 .singleElement()
                 .matches(c -> !((ClusterCommand.EndChange) c).ok());
     }

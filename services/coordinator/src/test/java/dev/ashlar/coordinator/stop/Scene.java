@@ -49,6 +49,7 @@ final class Scene {
     final Set<String> damaged = new HashSet<>();
 
     private long nowMs = NOW;
+    int leaderIndex;
     long leadingSinceMs = 0;
     final Stops stops = new Stops();
 
@@ -74,6 +75,12 @@ final class Scene {
     List<String> stopAfter(long pauseMs, String name) {
         nowMs += pauseMs;
         return stop(name);
+    }
+
+    /** Lets a store ask, after such a pause, whether its permission still holds. */
+    List<String> confirmAfter(long pauseMs, String name) {
+        nowMs += pauseMs;
+        return stops.confirmStop(state, observed(), record(name), nowMs).reasons();
     }
 
     private StoreRecord record(String name) {
@@ -126,7 +133,7 @@ final class Scene {
         long leader = leaderless.contains(shard.shard())
                         || cutOff.contains(replica.store().name())
                 ? 0
-                : shard.replicas().getFirst().replica();
+                : shard.replicas().get(leaderIndex).replica();
         long applied = 100_000 - lagEntries.getOrDefault(replica.store().name(), 0L);
         String role = leader == replica.replica() ? "leader" : "follower";
         List<MemberProgress> progress = leader == replica.replica()

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.stop;
 
+import dev.ashlar.coordinator.Fixtures;
 import java.util.List;
 import java.util.Map;
 
@@ -169,6 +170,70 @@ class SickVoterTest {
         }
     }
 
+    @Test
+    void aLeaderWaitsIfItsSuccessorDoesNotReachTheThirdVoter() {
+        Scene scene = scene("ok ok ok");
+        assertThat(scene.stop("a")).isEmpty();
+        assertThat(scene.confirmAfter(0, "a")).contains("shard 0: c has sent no new heartbeat");
+
+        scene.leaderIndex = 1;
+        scene.unconfirmed.add("c");
+
+        String reason = "shard 0: the replica on c is not confirmed by the leader yet";
+        assertThat(scene.confirmAfter(1_000, "a")).containsExactly(reason);
+        assertThat(scene.stop("c")).containsExactly("shard 0: a is stopping");
+        assertThat(scene.stop("a")).containsExactly(reason);
+        assertThat(scene.stop("c")).as("a has returned its permission").isEmpty();
+    }
+
+    @Test
+    void aDiskThatHadJustFilledUpHoldsTheStopUntilItHasSpace() {
+        Scene scene = scene("ok ok ok");
+        assertThat(scene.stop("b")).isEmpty();
+        assertThat(scene.confirmAfter(0, "b")).isNotEmpty();
+
+        scene.alarms.put("c", List.of(Alarms.DISK_FULL));
+        assertThat(scene.confirmAfter(1_000, "b")).containsExactly("shard 0: c has a full disk");
+
+        scene.alarms.clear();
+        assertThat(scene.stop("b")).isEmpty();
+        assertThat(scene.confirmAfter(0, "b")).as("each permission needs new heartbeats").isNotEmpty();
+        assertThat(scene.confirmAfter(1_000, "b")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ok ok ok", "ok hung ok", "ok slow slow", "ok full full", "down ok down", "ok ok", "ok ok ok ok down"})
+    void aPermissionIsConfirmedIfNothingHasChanged(String faults) {
+        Scene scene = scene(faults);
+        assertThat(keepAsking(scene, "b")).isEmpty();
+
+        scene.confirmAfter(0, "b");
+
+        assertThat(scene.confirmAfter(1_000, "b")).isEmpty();
+    }
+
+    @Test
+    void aCoordinatorConfirmsOnlyItsOwnPermission() {
+        Scene scene = scene("ok ok ok");
+
+        scene.confirmAfter(0, "b");
+
+        assertThat(scene.confirmAfter(1_000, "b")).singleElement().asString().contains("former leading coordinator");
+    }
+
+    @Test
+    void aStoreThatHasHandedOverGetsNoLeadershipUntilItsRestart() {
+        Scene scene = scene("ok ok ok");
+        scene.stop("b");
+        scene.confirmAfter(0, "b");
+        assertThat(transfersToB(scene)).isEmpty();
+
+        scene.apply(Fixtures.register(id("b"), ""));
+
+        assertThat(LeaderMoves.decide(scene.state, scene.observed(), scene.stops.handedOver(scene.state), NOW, 1))
+                .hasSize(1);
+    }
+
     private static List<String> keepAsking(Scene scene, String name) {
         scene.stop(name);
         return scene.stopAfter(StopQuorum.SLOW_FOR_MS, name);
@@ -225,6 +290,6 @@ class SickVoterTest {
         ShardRecord shard = scene.state.shards().get(0);
         long replica = shard.on(id("b")).orElseThrow().replica();
         scene.apply(new ClusterCommand.SetPreferredLeader(0, shard.epoch(), replica, "a test", 1));
-        return LeaderMoves.decide(scene.state, scene.observed(), NOW, 1);
+        return LeaderMoves.decide(scene.state, scene.observed(), scene.stops.handedOver(scene.state), NOW, 1);
     }
 }

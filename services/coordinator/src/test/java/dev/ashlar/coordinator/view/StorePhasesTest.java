@@ -64,6 +64,16 @@ class StorePhasesTest {
     }
 
     @Test
+    void aStoreWhosePermissionWasNotConfirmedWaitsAgain() {
+        beat("store-1", "up", "ready", 100, NOW);
+        event(EventKinds.STORE_STOPPING);
+
+        waiting.put(STORE, List.of("shard 0: no leader"));
+
+        assertThat(shown(NOW)).isEqualTo("waiting_to_stop: shard 0: no leader");
+    }
+
+    @Test
     void aSilentStoreIsDownBeforeTheCoordinatorsAgreeOnIt() {
         beat("store-1", "up", "ready", 100, NOW);
         long later = NOW + Timing.FRESH_MS + 1;

@@ -55,6 +55,9 @@ public interface RaftHost extends AutoCloseable {
     /** Whether the log refuses new entries because the disk is (nearly) full. Clears by itself. */
     boolean diskFull();
 
+    /** Measures the free space, so that {@link #diskFull} shows a disk that has just filled up. May block. */
+    void checkDiskSpace();
+
     /** Health of the engine. */
     Pulse pulse();
 

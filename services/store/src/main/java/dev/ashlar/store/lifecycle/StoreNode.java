@@ -65,6 +65,9 @@ public class StoreNode {
     private static final int EXIT_STOPPED = 3;
     private static final long CONNECTION_DRAIN_MS = 6_000;
 
+    /** Limit for the leadership transfers within the safe stop, during which a second SIGTERM has to wait. */
+    private static final long HAND_OVER_MS = 3_000;
+
     private final StoreConfig config;
     private final StoreMemory memory;
     private final Membership membership;
@@ -221,7 +224,10 @@ public class StoreNode {
             return false;
         }
         try {
-            SafeStop.Question question = ownStop.question(config.name(), config.decommissionTimeoutMs());
+            SafeStop.Question question = ownStop.question(
+                    config.name(),
+                    config.decommissionTimeoutMs(),
+                    () -> drain.run(Math.min(config.drainTimeoutMs(), HAND_OVER_MS)));
             return SafeStop.hurriedBySignal()
                     .await(() -> draining ? GateAnswer.of(List.of()) : question.ask(), config.stopTimeoutMs());
         } catch (InterruptedException stopping) {
@@ -302,6 +308,7 @@ public class StoreNode {
 
     private StoreStats stats() {
         List<String> alarms = new ArrayList<>();
+        replicas.checkDiskSpace();
         if (replicas.diskFull()) {
             alarms.add(Alarms.DISK_FULL);
         }

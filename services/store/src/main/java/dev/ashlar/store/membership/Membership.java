@@ -171,16 +171,18 @@ public class Membership {
     }
 
     /**
-     * Asks the coordinators once whether the other stores can spare this one, which stops after a yes. A refusal by all
+     * Asks the coordinators once whether the other stores can spare this one. A refusal by all
      * coordinators counts as a yes, since older versions do not know the question. Blocks for a few seconds at most.
+     *
+     * @param confirms see {@link StopRequest}
      */
-    public GateAnswer mayStop() throws InterruptedException {
+    public GateAnswer mayStop(boolean confirms) throws InterruptedException {
         if (!registration().serves()) {
             return GateAnswer.of(List.of());
         }
         try {
             StopRequest process =
-                    new StopRequest(identity.diskId(), registration().incarnation());
+                    new StopRequest(identity.diskId(), registration().incarnation(), confirms);
             return stopClient().post("/internal/v1/stores/" + name() + "/stop", process, GateAnswer.class);
         } catch (CoordinatorClient.UnreachableException failed) {
             return GateAnswer.of(failed.isUnanimous() ? List.of() : List.of(failed.getMessage()));

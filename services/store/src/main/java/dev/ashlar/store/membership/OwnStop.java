@@ -38,8 +38,12 @@ public class OwnStop {
         Thread.ofPlatform().daemon().name("statefulset").start(() -> set.follow(pod.replaceFirst("-\\d+$", "")));
     }
 
-    /** @param leaveMs how long the replicas may take to move away from a pod that the StatefulSet no longer includes */
-    public SafeStop.Question question(String pod, long leaveMs) {
+    /**
+     * @param leaveMs how long the replicas may take to move away from a pod that the StatefulSet no longer includes
+     * @param handOver transfers this store's leaderships
+     */
+    public SafeStop.Question question(String pod, long leaveMs, Runnable handOver) {
+        ConfirmedStop stop = new ConfirmedStop(membership::mayStop, handOver, System::nanoTime);
         return new StopRule(
                 new StopRule.Facts() {
                     @Override
@@ -68,7 +72,7 @@ public class OwnStop {
 
                     @Override
                     public GateAnswer mayStop() throws InterruptedException {
-                        return membership.mayStop();
+                        return stop.ask();
                     }
                 },
                 pod,

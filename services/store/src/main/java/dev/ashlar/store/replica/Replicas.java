@@ -121,6 +121,14 @@ public class Replicas {
         return running != null && (running.diskFull() || !waitingForDiskSpace().isEmpty());
     }
 
+    /** See {@link RaftHost#checkDiskSpace}. */
+    public void checkDiskSpace() {
+        RaftHost running = host;
+        if (running != null) {
+            running.checkDiskSpace();
+        }
+    }
+
     /** Shows peers the incarnation that a coordinator has assigned to this process after its start (S5). */
     public void raiseIncarnation(long incarnation) {
         RaftHost running = host;

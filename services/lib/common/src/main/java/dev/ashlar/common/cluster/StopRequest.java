@@ -1,4 +1,9 @@
 package dev.ashlar.common.cluster;
 
-/** Request of a store that was told to stop: asks whether the others can spare it. */
-public record StopRequest(String diskId, long incarnation) {}
+/**
+ * Request of a store that was told to stop: asks whether the others can spare it.
+ *
+ * @param confirms whether the store has its permission, has tried to transfer its leaderships, and asks whether the
+ *     permission still holds. A coordinator of 0.3.0 ignores the field, and repeats the permission
+ */
+public record StopRequest(String diskId, long incarnation, boolean confirms) {}

@@ -257,6 +257,11 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
     }
 
     @Override
+    public void checkDiskSpace() {
+        log.checkDiskSpace();
+    }
+
+    @Override
     public boolean diskFull() {
         return log.full() || engine.blocked();
     }

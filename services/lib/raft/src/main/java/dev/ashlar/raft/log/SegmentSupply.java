@@ -183,6 +183,18 @@ final class SegmentSupply implements AutoCloseable {
         written(options.segmentBytes());
     }
 
+    /** Notices a full disk at once. Clearing that state, and reporting errors, is left to the thread of this class. */
+    void checkDiskSpace() {
+        try {
+            if (!full && !enough(0)) {
+                setFull(true);
+                requestCheck();
+            }
+        } catch (IOException unknown) {
+            requestCheck();
+        }
+    }
+
     private void work() {
         try {
             while (awaitWork()) {

@@ -356,6 +356,11 @@ public final class SharedLog implements AutoCloseable {
         return supply.full();
     }
 
+    /** Measures the free space on the calling thread, so that {@link #full} shows a disk that has just filled up. */
+    public void checkDiskSpace() {
+        supply.checkDiskSpace();
+    }
+
     /** The I/O error after which this log cannot be written, or cannot get its next segment. Any thread. */
     public Optional<IOException> failure() {
         return writer.failure().or(supply::failure);

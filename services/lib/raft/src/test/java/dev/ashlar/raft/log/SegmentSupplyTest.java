@@ -72,6 +72,24 @@ class SegmentSupplyTest {
     }
 
     @Test
+    void aCheckShowsAFullDiskAtOnce() throws IOException {
+        AtomicLong usableBytes = new AtomicLong(15_000_000);
+        try (SharedLog idle = LogCrash.openWithoutSync(
+                dir.resolve("idle"), new LogOptions(8 << 10, 64 << 10, 10_000_000), usableBytes::get)) {
+            await().until(idle::crowded);
+            idle.checkDiskSpace();
+            assertThat(idle.full()).isFalse();
+
+            usableBytes.set(0);
+            idle.checkDiskSpace();
+
+            assertThat(idle.full()).isTrue();
+            usableBytes.set(15_000_000);
+            await().until(() -> !idle.full());
+        }
+    }
+
+    @Test
     void aDiskThatHangsRefusesEntriesUntilItAnswers() throws Exception {
         fault.set(() -> {
             synchronized (fault) {
