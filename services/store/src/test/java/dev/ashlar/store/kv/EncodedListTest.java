@@ -43,7 +43,7 @@ class EncodedListTest {
     @ValueSource(longs = {1, 2, 3})
     void randomListsOfRandomHistoriesAreEqual(long seed) throws Exception {
         Random random = new Random(seed);
-        try (KvFixture kv = cached()) {
+        try (KvFixture kv = cached(KvFixture.Rules.SHARED_TABLE)) {
             kv.etcd(KeyspaceCommand.newBuilder()
                     .setLeaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(600)));
             long compacted = 1;
@@ -67,7 +67,7 @@ class EncodedListTest {
 
     @Test
     void aRestoreThatReusesAPositionIsNotListedFromTheCache() throws IOException {
-        try (KvFixture kv = cached()) {
+        try (KvFixture kv = cached(KvFixture.Rules.OWN_TABLE)) {
             put(kv, "a");
             warm(kv);
 
@@ -79,7 +79,7 @@ class EncodedListTest {
 
     @Test
     void aReaderFromBeforeARestoreDoesNotFillTheCacheForLaterOnes() throws IOException {
-        try (KvFixture kv = cached()) {
+        try (KvFixture kv = cached(KvFixture.Rules.OWN_TABLE)) {
             put(kv, "a");
 
             kv.shard.reader().readKeyspace(0, before -> {
@@ -94,7 +94,7 @@ class EncodedListTest {
 
     @Test
     void anInstalledSnapshotIsNotListedFromTheCache() throws IOException {
-        try (KvFixture kv = cached();
+        try (KvFixture kv = cached(KvFixture.Rules.SHARED_TABLE);
                 KvFixture other = new KvFixture()) {
             put(kv, "a");
             put(other, "b");
@@ -110,7 +110,7 @@ class EncodedListTest {
 
     @Test
     void ordinaryWritesLeaveCachedValuesWithoutLookups() throws Exception {
-        try (KvFixture kv = cached();
+        try (KvFixture kv = cached(KvFixture.Rules.SHARED_TABLE);
                 RocksDB probe = RocksDB.open(kv.root.resolve("probe").toString())) {
             put(kv, "a");
             assertThat(bytesLookedUp(kv, probe)).isGreaterThan(2_048);
@@ -129,8 +129,8 @@ class EncodedListTest {
         return probe.getPerfContext().getReadBytes();
     }
 
-    private static KvFixture cached() throws IOException {
-        KvFixture kv = new KvFixture();
+    private static KvFixture cached(KvFixture.Rules rules) throws IOException {
+        KvFixture kv = new KvFixture(rules);
         kv.shard.reader().cacheValuesIn(new ValueCache(1 << 20));
         return kv;
     }
@@ -147,7 +147,10 @@ class EncodedListTest {
                 .setPut(PutRequest.newBuilder().setKey(key(0)).setValue(ByteString.copyFromUtf8(letter.repeat(2_048)))));
     }
 
-    /** Replaces the only key by one that differs in nothing but the bytes of its value. */
+    /**
+     * Replaces the only key by one that differs in nothing but the bytes of its value. It gets the same position unless the
+     * history of {@code /v1/kv} holds the old row.
+     */
     private static void restore(KvFixture kv, String letter) throws IOException {
         Applied before = kv.shard.reader().readKeyspace(0, keyspace -> keyspace.range(ALL));
         KeyValue.Builder saved = ((RangeResponse) before.answer())
