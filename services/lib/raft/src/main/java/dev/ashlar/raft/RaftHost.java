@@ -64,7 +64,7 @@ public interface RaftHost extends AutoCloseable {
     /** Sets the receiver of the duration of each sync of the log, in nanoseconds. It runs on the engine thread. */
     void onSync(LongConsumer listener);
 
-    /** Sets the receiver of the id of each group whose status shows a new leader. It runs on the engine thread. */
+    /** Sets the receiver of the id of each group whose new leader has committed its first entry. It runs on the engine thread. */
     void onNewLeader(IntConsumer listener);
 
     /**

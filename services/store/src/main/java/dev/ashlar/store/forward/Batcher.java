@@ -162,7 +162,7 @@ final class Batcher<Q, R> {
         long nowNanos = nanoClock.getAsLong();
         inFlight.removeIf(batch -> !batch.address.equals(address)
                 || nowNanos - batch.sentNanos > TimeUnit.MILLISECONDS.toNanos(STALLED_MS));
-        if (inFlight.size() >= IN_FLIGHT_MAX && !isFull()) {
+        if (inFlight.size() >= IN_FLIGHT_MAX && !isFull() && !forwarder.isFrozen(shard, address)) {
             scheduleCheck();
             return;
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import dev.ashlar.store.config.StoreConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -47,18 +48,17 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 public class Reads {
-    /** Staleness from which a leader has probably lost its majority. */
-    private static final long LEADER_AGE_MS_MAX = 1_200;
-
     private static final Logger LOG = Logger.getLogger(Reads.class);
 
     private final Replicas replicas;
     private final LeaderClient leader;
     private final Membership membership;
+    private final long heartbeatMs;
     private final ReadProtocol protocol = new ReadProtocol();
 
     @Inject
-    Reads(Replicas replicas, LeaderClient leader, Membership membership) {
+    Reads(Replicas replicas, LeaderClient leader, Membership membership, StoreConfig config) {
+        this.heartbeatMs = config.heartbeatMs();
         this.replicas = replicas;
         this.leader = leader;
         this.membership = membership;
@@ -139,9 +139,12 @@ public class Reads {
         if (replica == null || (read.options().stale() && (!replica.votes() || replica.stopped()))) {
             return Optional.empty();
         }
-        if (read.options().stale() && !lacksOnlyTheLease(read, replica)) {
-            stale(read, replica);
-            return Optional.of(Future.succeededFuture(true));
+        if (read.options().stale()) {
+            long ageMs = replica.group().stalenessMs(read.scope());
+            if (ageMs <= read.options().maxStalenessMs() || !isBetweenHeartbeats(replica, ageMs)) {
+                stale(read, replica, ageMs);
+                return Optional.of(Future.succeededFuture(true));
+            }
         }
         if (replica.group().leaseValid(read.scope())) {
             return Optional.of(Future.succeededFuture(serveAsLeader(read, replica)));
@@ -154,10 +157,9 @@ public class Reads {
                 : Optional.empty();
     }
 
-    /** Whether a leader between two heartbeats must confirm its leadership to meet a small {@code max_staleness}. */
-    private static boolean lacksOnlyTheLease(Read read, Replica replica) {
-        long ageMs = replica.group().stalenessMs();
-        return replica.leads() && ageMs > read.options().maxStalenessMs() && ageMs < LEADER_AGE_MS_MAX;
+    /** Whether a leader's short lease may merely have lapsed, so that a barrier soon meets any {@code max_staleness}. */
+    private boolean isBetweenHeartbeats(Replica replica, long ageMs) {
+        return replica.leads() && ageMs < 3 * heartbeatMs;
     }
 
     private static Future<Boolean> afterBarrier(Read read, Replica replica, BooleanSupplier serve) {
@@ -198,10 +200,9 @@ public class Reads {
         return false;
     }
 
-    private void stale(Read read, Replica replica) {
+    private void stale(Read read, Replica replica, long ageMs) {
         PendingRequest exchange = read.exchange();
         ReadOptions options = read.options();
-        long ageMs = replica.group().stalenessMs(read.scope());
         if (ageMs > options.maxStalenessMs()) {
             exchange.fail(new ApiException(
                     ErrorCode.STALE,

@@ -39,7 +39,9 @@ final class LeaseRenewals {
     /** On a follower: renews the promise to its present leader, and to no other replica. */
     void requested(LeaseRenewal request, long sentNanos) {
         RaftState raft = group.node().state();
-        if (request.term() == raft.term() && request.sender().equals(raft.leader())) {
+        // Responses wait until the term is durable, and would fill the memory while the disk hangs.
+        boolean isTermDurable = group.log().termSync() <= engine.outbox().durableSync();
+        if (isTermDurable && request.term() == raft.term() && request.sender().equals(raft.leader())) {
             group.node().leaderHeartbeatReceived();
             group.elections().leaderHeard(engine.now());
             port.handle(sentNanos, () -> port.send(request.sender(), message(true)));

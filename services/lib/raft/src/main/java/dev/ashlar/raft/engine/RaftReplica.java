@@ -434,6 +434,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         log.committed().advance(index);
         Entry entry = entry(index);
         if (operation instanceof Operation.NewTerm) {
+            engine.afterTurn(() -> engine.newLeader(id));
             applier.whenVisible(() -> {
                 boolean wasWithheld = ownCopy.isWithheld();
                 leadership.newTermApplied(entry.getTerm());
@@ -649,10 +650,6 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
         if (role == GroupStatus.Role.LEADER && witness.isPresent()) {
             role = GroupStatus.Role.FOLLOWER; // It only passes on its log, and must attract no requests.
         }
-        long leaderChanges = status.leaderChanges();
         status.publish(role, raft, applier.visibility().index(), engine.now(), now);
-        if (status.leaderChanges() != leaderChanges) {
-            engine.newLeader(id);
-        }
     }
 }

@@ -57,15 +57,15 @@ final class ReadBarriers {
 
     void add(int scope, Runnable ready, Consumer<Command.Failure> failed) {
         waiting.add(new Read(scope, ready, failed));
-        RaftState raft = group.node().state();
-        if (raft.commitIndex() < raft.log().lastLogOrSnapshotIndex()) {
-            renewing = true;
-            group.renewals().request();
-        }
         query();
     }
 
     private void query() {
+        RaftState raft = group.node().state();
+        if (!waiting.isEmpty() && raft.commitIndex() < raft.log().lastLogOrSnapshotIndex()) {
+            renewing = true;
+            group.renewals().request();
+        }
         if (querying || waiting.isEmpty()) {
             return;
         }

@@ -172,6 +172,10 @@ final class Acceptor {
         }
     }
 
+    boolean hasLinkFrom(String nodeId) {
+        return links.containsKey(nodeId);
+    }
+
     /** Number of open sockets, with or without a finished handshake. Any thread. */
     int open() {
         return open;

@@ -44,6 +44,7 @@ final class OutboundPeer {
     private final Local local;
     private final PeerQueue queue = new PeerQueue(Limits.PEER_QUEUE_BYTES_MAX);
     private final LongAdder dropped = new LongAdder();
+    private final Runnable dialFailed;
     private final Backoff backoff;
     private volatile State state = State.IDLE;
     private boolean wanted;
@@ -57,7 +58,8 @@ final class OutboundPeer {
     private long silentNanos;
     private long idleNanos;
 
-    OutboundPeer(Local local, String nodeId) {
+    OutboundPeer(Local local, String nodeId, Runnable dialFailed) {
+        this.dialFailed = dialFailed;
         this.local = local;
         this.nodeId = nodeId;
         this.backoff =
@@ -118,7 +120,7 @@ final class OutboundPeer {
             } else if (opened.failed()) {
                 local.counters().connectsFailed.increment();
                 down(opened.cause().getMessage());
-                local.handler().onUnreachable(nodeId);
+                dialFailed.run();
             } else {
                 up(opened.result());
             }

@@ -175,8 +175,14 @@ public final class TcpTransport implements PeerTransport {
     private OutboundPeer peer(String nodeId) {
         OutboundPeer peer = peers.get(nodeId);
         return peer == null && peers.size() < TransportLimits.PEERS_MAX
-                ? peers.computeIfAbsent(nodeId, id -> new OutboundPeer(local, id))
+                ? peers.computeIfAbsent(nodeId, id -> new OutboundPeer(local, id, () -> dialFailed(id)))
                 : peer;
+    }
+
+    private void dialFailed(String nodeId) {
+        if (!acceptor.hasLinkFrom(nodeId)) {
+            local.handler().onUnreachable(nodeId);
+        }
     }
 
     private void touch(OutboundPeer peer) {

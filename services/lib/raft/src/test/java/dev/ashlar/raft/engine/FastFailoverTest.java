@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -30,6 +31,18 @@ class FastFailoverTest extends SimScenarioTest {
             leader.start();
             cluster.world.runFor(3 * SECOND);
         }
+    }
+
+    @Test
+    void waitingRequestsWakeOnceTheNewLeaderCanServeThem() {
+        start(3);
+        List<Boolean> serves = new ArrayList<>();
+        List.of(b, c).forEach(node -> node.engine().onNewLeader(_ -> serves.add(b.holdsLease(0) || c.holdsLease(0))));
+
+        a.crash();
+        cluster.world.runFor(SECOND / 2);
+
+        assertThat(serves).containsExactly(true, true);
     }
 
     @Test

@@ -70,6 +70,20 @@ class FramesBetweenPeersTest {
     }
 
     @Test
+    void aPeerWhoseOwnConnectionIsOpenIsNotReportedUnreachable() throws Exception {
+        TcpTransport a = peers.start(A, inboxA, B, "no address", new Names());
+        sendNow(peers.start(B, inboxB), A, frame(1, 4));
+        await().until(() -> !inboxA.frames.isEmpty());
+
+        await().until(() -> {
+            sendNow(a, B, frame(2, 4));
+            return a.stats().connectsFailed() > 1;
+        });
+
+        assertThat(inboxA.unreachable).isEmpty();
+    }
+
+    @Test
     void aLostConnectionIsDialledAgainWithoutAFrame() throws Exception {
         TcpTransport a = peers.start(A, inboxA);
         TcpTransport b = peers.start(B, inboxB);

@@ -106,6 +106,7 @@ final class TestPeers implements AutoCloseable {
                 QUICK,
                 names);
         transports.add(transport);
+        firewall.register(nodeId, transport.port());
         return transport;
     }
 

@@ -198,6 +198,18 @@ class FirstContactTest {
     }
 
     @Test
+    void anIdleLeaderMeetsTheSmallestStalenessBound() {
+        api.put(api.leader("fresh"), "/v1/kv/fresh", "x");
+        ServerProcess leader = api.leader("fresh");
+
+        // Spans several heartbeat periods, between which the lease lapses.
+        Awaitility.await().during(Duration.ofSeconds(2)).pollInterval(Duration.ofMillis(70)).until(() -> {
+            Answer get = api.get(leader, "/v1/kv/fresh?consistency=stale&max_staleness=1ms");
+            return get.status() == 200;
+        });
+    }
+
+    @Test
     void keysMayHaveAnyCharacters() {
         for (String path : List.of("app/db/url", "a%20b%2Fc", "%C3%A4%F0%9F%AA%A8", "..", "a//b", "%7Btag%7Dx", "+")) {
             ServerProcess store = cluster.stores().getFirst();

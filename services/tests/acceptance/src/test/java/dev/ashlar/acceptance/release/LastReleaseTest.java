@@ -142,6 +142,13 @@ class LastReleaseTest {
                     eachVersionLeads.run();
                     mixed.checkFinalizeIsRefusedBy(current);
                     CanaryPages.check(cluster, token);
+                    for (ServerProcess leader : mixed.storeOfEachVersion()) {
+                        mixed.killAsLeader(leader);
+                        awaitWrites(cluster, etcd);
+                        leader.start();
+                        cluster.awaitReady(leader);
+                        cluster.awaitFullyReplicated();
+                    }
                 });
                 mixed.roll(old, ServerProcess::kill, eachVersionLeads);
                 mixed.roll(current, ServerProcess::kill, eachVersionLeads);

@@ -93,10 +93,7 @@ final class MixedCluster {
      * through every coordinator.
      */
     void checkCallsLedBy(ServerProcess leader) {
-        for (int i = 0; i < cluster.stores().size(); i++) {
-            ServerProcess store = cluster.stores().get(i);
-            order(i, "/v1/stores/" + store.name() + (store == leader ? "/undrain" : "/drain"));
-        }
+        drainAllBut(leader);
         for (ServerProcess store : cluster.stores()) {
             String what = "every call through " + describe(store) + " while " + describe(leader) + " leads";
             cluster.await(describe(leader) + " to lead", () -> leadsAll(leader, store));
@@ -106,6 +103,25 @@ final class MixedCluster {
                 assertThat(leadsAll(leader, store)).as("the leader is the same").isTrue();
             });
         }
+        undrainAll();
+    }
+
+    /** Makes a store the leader of all shards, and kills it. */
+    void killAsLeader(ServerProcess leader) {
+        drainAllBut(leader);
+        cluster.await(describe(leader) + " to lead", () -> leadsAll(leader, leader));
+        leader.kill();
+        undrainAll();
+    }
+
+    private void drainAllBut(ServerProcess leader) {
+        for (int i = 0; i < cluster.stores().size(); i++) {
+            ServerProcess store = cluster.stores().get(i);
+            order(i, "/v1/stores/" + store.name() + (store == leader ? "/undrain" : "/drain"));
+        }
+    }
+
+    private void undrainAll() {
         for (int i = 0; i < cluster.stores().size(); i++) {
             order(i, "/v1/stores/" + cluster.stores().get(i).name() + "/undrain");
         }
