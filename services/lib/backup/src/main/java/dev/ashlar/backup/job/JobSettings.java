@@ -71,7 +71,7 @@ record JobSettings(Map<String, String> environment) {
         return new ArchiverSettings(
                 duration("ASHLAR_ARCHIVE_UPLOAD_EVERY", "10s", Duration.ofMinutes(1)),
                 duration("ASHLAR_ARCHIVE_BASE_EVERY", "24h", Duration.ofDays(30)),
-                (long) positive("ASHLAR_ARCHIVE_BASE_AFTER_MIB", 2_048) << 20,
+                (long) positive("ASHLAR_ARCHIVE_BASE_AFTER_MIB", 1_024) << 20,
                 duration("ASHLAR_ARCHIVE_KEEP", "168h", Duration.ofDays(3_650)),
                 new InetSocketAddress(text("ASHLAR_MANAGEMENT_HOST").orElse("0.0.0.0"), port));
     }
