@@ -2,6 +2,7 @@ package dev.ashlar.store.lifecycle;
 
 import jakarta.inject.Inject;
 
+import io.quarkus.runtime.ImageMode;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import io.quarkus.runtime.annotations.QuarkusMain;
@@ -61,6 +62,9 @@ public class StoreMain implements QuarkusApplication {
             return EXIT_REFUSED;
         }
         BeforeShutdown.install(node::stop);
+        if (ImageMode.current().isNativeImage()) {
+            IdleMemory.start();
+        }
         Quarkus.waitForExit();
         node.stop();
         return node.exitCode();
