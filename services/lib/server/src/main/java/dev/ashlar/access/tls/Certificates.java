@@ -155,8 +155,6 @@ public final class Certificates implements AutoCloseable {
     private <T extends TCPSSLOptions> T between(T options) {
         showing(options)
                 .setSsl(true)
-                // Without the pool, every read and every record allocates a new buffer.
-                .setSslEngineOptions(new JdkSSLEngineOptions().setPooledHeapBuffers(true))
                 .setEnabledSecureTransportProtocols(PROTOCOLS)
                 .setSslHandshakeTimeout(HANDSHAKE_MS)
                 .setSslHandshakeTimeoutUnit(TimeUnit.MILLISECONDS);
