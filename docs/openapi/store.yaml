@@ -1090,6 +1090,9 @@ paths:
                 properties:
                   closed:
                     type: boolean
+                  revision:
+                    type: integer
+                    format: int64
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -1125,6 +1128,9 @@ paths:
                 properties:
                   closed:
                     type: boolean
+                  revision:
+                    type: integer
+                    format: int64
         "400":
           $ref: "#/components/responses/invalid"
         "401":
@@ -1150,9 +1156,10 @@ paths:
       operationId: restoreRows
       summary: "Keys of etcd's API from a backup, into a keyspace that nobody has\
         \ changed"
-      description: "Rows of the backup in their order, each after its length in 4\
-        \ bytes. From the first request to the last row the keyspace takes nothing\
-        \ else. Safe to retry."
+      description: "Rows of the backup, each after its length in 4 bytes, with the\
+        \ revision last. With missing, the header Ashlar-Etcd-User may have NAME:PASSWORD\
+        \ of an etcd user in base64. From the first request to the last row the keyspace\
+        \ takes nothing else. Safe to retry."
       tags:
       - cluster
       parameters:

@@ -34,6 +34,7 @@ spec:
           args: [restore, /backup]
           env:
             - {name: ASHLAR_WAIT_S, value: "300"}
+            - {name: ASHLAR_SORT_DIR, value: /tmp}
             - name: ASHLAR_TOKEN
               valueFrom:
                 secretKeyRef: {name: ashlar-auth, key: backup-token, optional: true}
@@ -51,4 +52,4 @@ spec:
         - name: backup
           persistentVolumeClaim: {claimName: backup}
         - name: tmp
-          emptyDir: {sizeLimit: 32Mi}
+          emptyDir: {sizeLimit: 9Gi} # a restore sorts up to 8 GiB at a time

@@ -11,6 +11,7 @@
 {{- if $restore }}
 {{- $_ := set $token "optional" true }}
 {{- $_ := set $env "ASHLAR_WAIT_S" "300" }}
+{{- $_ := set $env "ASHLAR_SORT_DIR" "/tmp" }}
 {{- else }}
 {{- $_ := set $env "ASHLAR_KEEP" ($backup.keep | default 7) }}
 {{- end }}
@@ -57,7 +58,7 @@ spec:
     - name: backup
       persistentVolumeClaim: {claimName: {{ $restore.claim | default "backup" | quote }}}
     - name: tmp
-      emptyDir: {sizeLimit: 32Mi}
+      emptyDir: {sizeLimit: {{ if $restore }}9Gi{{ else }}32Mi{{ end }}}
     {{- if $tls }}
     - name: tls
       secret: {secretName: ashlar-tls, defaultMode: 0444, items: [{key: ca.crt, path: ca.crt}]}

@@ -15,9 +15,10 @@ import statistics
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -36,6 +37,11 @@ def timed(action: Callable[[], object]) -> float:
     return time.monotonic() - began
 
 
+def process_number(pid: int, file: str, name: str) -> int:
+    """The number in the line `name:` of /proc/PID/FILE."""
+    return int(Path(f"/proc/{pid}/{file}").read_text().split(f"\n{name}:")[1].split()[0])
+
+
 @dataclass
 class Outage:
     """The measurements on one cluster. Each of PARTS is a method."""
@@ -43,6 +49,7 @@ class Outage:
     cluster: Ashlar | Etcd
     program: str
     options: argparse.Namespace
+    command_line: Any = field(default=None, init=False)  # resource usage of the last `ashlar` command
 
     def quiet(self) -> Figures:
         before = self.cpu_seconds()
@@ -72,11 +79,28 @@ class Outage:
         yield "backup, s", seen["seconds"]
         yield "during the backup: p99, ms", seen["p99"]
         yield "backup, MiB", file.stat().st_size / 2**20
+        yield from self.peaks("load and backup")
         self.cluster.stop()
         shutil.rmtree(self.cluster.data)
+        os.sync()  # so that the restore does not wait for the write-back of the backup
         yield "from empty disks to three serving replicas, s", timed(lambda: self.restore(str(file)))
+        yield from self.peaks("restore")
+        if self.command_line:
+            yield "restore: CPU of the command line, s", self.command_line.ru_utime + self.command_line.ru_stime
+            yield "restore: CPU of the cluster, s", self.cpu_seconds()
+            written = sum(process_number(pid, "io", "write_bytes") for pid in self.cluster.pids())
+            yield "restore: written by the cluster, MiB", written / 2**20
         yield "read and compare every value, s", timed(lambda: self.run("check", "-keys", keys))
         file.unlink()
+
+    def peaks(self, phase: str) -> Figures:
+        """The highest resident memory of each process since its start. That of etcd includes its mapped file."""
+        servers = len(self.cluster.servers)
+        for i, pid in enumerate(self.cluster.pids()):
+            name = f"server {i}" if i < servers else f"coordinator {i - servers}"
+            yield f"{phase}: peak of {name}, MiB", process_number(pid, "status", "VmHWM") / 1024
+        if self.command_line:
+            yield f"{phase}: peak of the command line, MiB", self.command_line.ru_maxrss / 1024
 
     def signal_leader(self, sent: signal.Signals) -> Any:
         leader = int(self.run("leader"))
@@ -107,7 +131,7 @@ class Outage:
     def restore(self, file: str) -> None:
         cluster = self.cluster
         if isinstance(cluster, Ashlar):
-            cluster.start()
+            print(f"the empty cluster has started in {timed(cluster.start):.1f} s", file=sys.stderr)
             self.ashlar("-e", cluster.urls[0], "restore", file)
             cluster.await_healthy()
             return
@@ -118,8 +142,17 @@ class Outage:
         cluster.start()
 
     def ashlar(self, *arguments: str) -> None:
-        command = [self.options.cli or self.options.ashlar, *arguments]
-        subprocess.run(command, check=True, stdout=sys.stderr, timeout=TIMEOUT_S)
+        command = [*shlex.split(self.options.cli or shlex.quote(self.options.ashlar)), *arguments]
+        with subprocess.Popen(command, stdout=sys.stderr) as process:
+            deadline = threading.Timer(TIMEOUT_S, process.kill)
+            deadline.start()
+            try:
+                _, status, self.command_line = os.wait4(process.pid, 0)
+            finally:
+                deadline.cancel()
+                process.kill()
+        if status:
+            raise subprocess.CalledProcessError(os.waitstatus_to_exitcode(status), command)
 
     def client(self, mode: str, arguments: Sequence[str] = (), without: int = -1) -> list[str]:
         endpoints = [endpoint for i, endpoint in enumerate(self.cluster.endpoints) if i != without]
@@ -136,14 +169,14 @@ class Outage:
             return json.loads(probe.communicate(timeout=60)[0]) | {"seconds": seconds}
 
     def cpu_seconds(self) -> float:
-        ticks = sum(int(field) for pid in self.cluster.pids() for field in clusters.process_stat(pid)[11:13])
+        ticks = sum(int(each) for pid in self.cluster.pids() for each in clusters.process_stat(pid)[11:13])
         return ticks / os.sysconf("SC_CLK_TCK")
 
 
 def main(work: Path) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="*", help="default: " + " ".join(PARTS))
-    parser.add_argument("--cli", help="another program for backup and restore, such as the native command line")
+    parser.add_argument("--cli", help="another command for backup and restore, such as the native command line")
     parser.add_argument("--mib", type=int, default=1024, help="size of the values in the part recovery")
     parser.add_argument("--rounds", type=int, default=3, help="of each fault; the median counts")
     parser.add_argument("--backup-args", default="", help="further options of `ashlar backup`")

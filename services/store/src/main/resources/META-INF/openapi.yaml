@@ -527,7 +527,7 @@ paths:
         '200':
           description: Requests for keys get 503 restoring until the keys are opened
           content:
-            application/json: {schema: {type: object, properties: {closed: {type: boolean}}, required: [closed]}}
+            application/json: {schema: {type: object, properties: {closed: {type: boolean}, revision: {type: integer, format: int64}}, required: [closed]}}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
@@ -545,7 +545,7 @@ paths:
         '200':
           description: The keys are open
           content:
-            application/json: {schema: {type: object, properties: {closed: {type: boolean}}, required: [closed]}}
+            application/json: {schema: {type: object, properties: {closed: {type: boolean}, revision: {type: integer, format: int64}}, required: [closed]}}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
         '403': {$ref: '#/components/responses/forbidden'}
@@ -561,7 +561,7 @@ paths:
     post:
       operationId: restoreRows
       summary: Keys of etcd's API from a backup, into a keyspace that nobody has changed
-      description: 'Rows of the backup in their order, each after its length in 4 bytes. From the first request to the last row the keyspace takes nothing else. Safe to retry.'
+      description: 'Rows of the backup, each after its length in 4 bytes, with the revision last. With missing, the header Ashlar-Etcd-User may have NAME:PASSWORD of an etcd user in base64. From the first request to the last row the keyspace takes nothing else. Safe to retry.'
       tags: [cluster]
       parameters:
         - {name: backup, in: query, required: true, description: Identifies the backup, schema: {type: string, minLength: 1, maxLength: 100}}

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.client.http.JsonValue;
 
 /** A simulated store with the routes that a restore uses. It keeps keys, and can be unavailable or refuse writes. */
@@ -56,6 +57,14 @@ public final class FakeCluster implements AutoCloseable {
 
     /** As a store of 0.1.0 does for the read of a key. */
     public volatile boolean refusesRestoreParameter;
+
+    /** As stores do from 0.4.0 on. */
+    public volatile boolean listsClosedKeys;
+
+    /** The rows that have arrived. */
+    public final List<EtcdRow> savedRows = new CopyOnWriteArrayList<>();
+    /** Number of requests with rows that still get 504. */
+    public final AtomicInteger stalledRows = new AtomicInteger();
 
     public volatile int shards = 1;
     public volatile int format = 3;
@@ -112,7 +121,7 @@ public final class FakeCluster implements AutoCloseable {
     private Response respond(HttpExchange exchange, byte[] sent) throws IOException {
         String path = exchange.getRequestURI().getPath();
         String query = String.valueOf(exchange.getRequestURI().getQuery());
-        boolean passes = query.equals("restore=true") && !path.equals("/v1/kv");
+        boolean passes = query.equals("restore=true") || (listsClosedKeys && query.startsWith("restore=true&"));
         if (refusesRestoreParameter && passes && path.startsWith("/v1/kv/")) {
             return problem(400, "invalid_argument", "parameter 'restore' is unknown");
         }
@@ -144,7 +153,7 @@ public final class FakeCluster implements AutoCloseable {
             return problem(409, "conflict", "the keyspace default is being restored");
         }
         isClosed = closes;
-        return new Response(200, "");
+        return new Response(200, listsClosedKeys ? "{\"revision\":5}" : "{}");
     }
 
     /** One key a page, so that a client has to follow the cursor. */
@@ -226,10 +235,14 @@ public final class FakeCluster implements AutoCloseable {
             leasesEnded.add(name);
             keyspacesWithLeases.remove(name);
         }
+        if (sent.length > 0 && stalledRows.getAndDecrement() > 0) {
+            return problem(504, "timeout", "stalled");
+        }
         StringJoiner rows = new StringJoiner(" ", name + ": ", "").setEmptyValue(name + ": begin");
         for (ByteBuffer left = ByteBuffer.wrap(sent); left.hasRemaining(); ) {
             byte[] row = new byte[left.getInt()];
             left.get(row);
+            savedRows.add(new EtcdRow(row));
             rows.add(List.of("key", "auth", "lease", "revision").get((row[0] >> 3) - 1));
         }
         return written(rows.toString());

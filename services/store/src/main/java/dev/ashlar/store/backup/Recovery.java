@@ -175,8 +175,9 @@ public final class Recovery {
                                 + machine.appliedIndex() + ", but its log says that it went to " + furthest.index());
             }
             try (KvView view = machine.reader().view()) {
-                ShardSummary summary = backup.shard(
-                        out -> ShardExport.write(view, shard, new ShardExport.Form(false, true, excluded), out));
+                // Release 0.1.0 cannot read the compact form, and can still serve a cluster without a key table.
+                var form = new ShardExport.Form(machine.reader().keyTable().exists(), true, excluded);
+                ShardSummary summary = backup.shard(out -> ShardExport.write(view, shard, form, out));
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")

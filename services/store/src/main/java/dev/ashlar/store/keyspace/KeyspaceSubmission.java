@@ -1,9 +1,11 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -44,10 +46,13 @@ public final class KeyspaceSubmission implements Command {
 
         this.command = command;
         this.callback = callback;
-        byte[] encoded = command.toByteArray();
-        this.bytes = new byte[encoded.length + 1];
+        this.bytes = new byte[1 + command.getSerializedSize()];
         this.bytes[0] = KIND;
-        System.arraycopy(encoded, 0, bytes, 1, encoded.length);
+        try {
+            command.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
     }
 
     /** Whether these are the bytes of a keyspace's command. */

@@ -179,7 +179,8 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
     @Override
     public ScanPage scan(ScanRequest request, int bytesMax) throws IOException {
         try (StateView view = database.openView()) {
-            return new KvScan(request, bytesMax, database::checkNotClosing).run(openKeysOf(view));
+            return new KvScan(request, bytesMax, database::checkNotClosing)
+                    .run(request.isOfRestore() ? keysOf(rowsOf(view)) : openKeysOf(view));
         }
     }
 

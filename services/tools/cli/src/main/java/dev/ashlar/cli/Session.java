@@ -190,7 +190,17 @@ public final class Session {
 
     /** The API of the stores for many calls at once: it keeps its connections. */
     public ApiClient busyStores() {
-        return ApiClient.impatient(connection(endpoints()));
+        return busyStores(timeoutMs);
+    }
+
+    /** The same with another timeout. */
+    public ApiClient busyStores(long callTimeoutMs) {
+        return ApiClient.impatient(connection(endpoints(), callTimeoutMs));
+    }
+
+    /** The value of {@code --timeout} in milliseconds, for a command with a default of its own. */
+    public long timeoutMs(long defaultMs) {
+        return given.has("--timeout") ? timeoutMs : defaultMs;
     }
 
     /** How long one call is tried, in milliseconds. */

@@ -30,8 +30,9 @@ class RecoverUsageTest {
             strings = {
                 "restore f --as b",
                 "restore f --prefix p",
-                "restore f --only-keyspace default",
-                "restore f --only-keyspace a --as default",
+                "restore f --only-keyspace A",
+                "restore f --only-keyspace a --user root:secret",
+                "restore f --only-keyspace a --prefix p --user root",
                 "restore f --only-keyspace a --as b/c",
                 "backup f --exclude-keyspaces default",
                 "backup f --exclude-keyspaces a,,b",

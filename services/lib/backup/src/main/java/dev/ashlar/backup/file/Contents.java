@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
@@ -74,14 +75,36 @@ public final class Contents {
         void visit(BackupItem item, String keyspace) throws IOException, E;
     }
 
+    /** The items of a backup, one at a time. */
+    static final class Cursor {
+        private final BackupReader reader;
+        private Iterator<BackupItem> frame = Collections.emptyIterator();
+
+        private Cursor(BackupReader reader) {
+            this.reader = reader;
+        }
+
+        boolean hasNext() throws IOException {
+            if (!frame.hasNext()) {
+                frame = reader.next().iterator();
+            }
+            return frame.hasNext();
+        }
+
+        BackupItem next() {
+            return frame.next();
+        }
+    }
+
     private final Map<String, Keyspace> keyspaces = new LinkedHashMap<>();
     private final BackupReader reader;
     private Optional<String> mark = Optional.empty();
     private long keysWithoutTtl;
+    private boolean isInterleaved;
 
     private Contents(InputStream in, Progress progress) throws IOException {
         reader = new BackupReader(new BufferedInputStream(progress.counting(in), BUFFER_BYTES));
-        read(reader, (item, keyspace) -> {
+        read(new Cursor(reader), (item, keyspace) -> {
             progress.add(item.isOfKeyspace() ? 0 : 1, 0);
             count(item, keyspace);
         });
@@ -100,20 +123,36 @@ public final class Contents {
         }
     }
 
-    /** Reads a backup again that has passed {@link #verify}, item by item. Checks CRCs, but computes no SHA-256. */
-    public static <E extends Exception> void read(Path file, Visitor<E> visitor) throws IOException, E {
+    /**
+     * Reads this backup again, item by item, without SHA-256. Another backup fails before its first item, a damaged frame
+     * before its items, and any other change at the end.
+     */
+    public <E extends Exception> void read(Path file, Visitor<E> visitor) throws IOException, E {
         try (InputStream in = Files.newInputStream(file)) {
-            read(BackupReader.ofVerified(new BufferedInputStream(in, BUFFER_BYTES)), visitor);
+            Cursor again = reread(in);
+            read(again, visitor);
+            requireSame(again.reader.fingerprint() == reader.fingerprint());
         }
     }
 
-    private static <E extends Exception> void read(BackupReader reader, Visitor<E> visitor) throws IOException, E {
+    Cursor reread(InputStream in) throws IOException {
+        BackupReader again = BackupReader.ofVerified(new BufferedInputStream(in, BUFFER_BYTES));
+        requireSame(again.header().equals(header()));
+        return new Cursor(again);
+    }
+
+    private static void requireSame(boolean isSame) throws BackupException {
+        if (!isSame) {
+            throw new BackupException("the file is no longer the backup that was verified");
+        }
+    }
+
+    private static <E extends Exception> void read(Cursor items, Visitor<E> visitor) throws IOException, E {
         String keyspace = DEFAULT;
-        for (List<BackupItem> items = reader.next(); !items.isEmpty(); items = reader.next()) {
-            for (BackupItem item : items) {
-                keyspace = item.beginsKeyspace() ? item.keyspaceName() : keyspace;
-                visitor.visit(item, keyspace);
-            }
+        while (items.hasNext()) {
+            BackupItem item = items.next();
+            keyspace = item.beginsKeyspace() ? item.keyspaceName() : keyspace;
+            visitor.visit(item, keyspace);
         }
     }
 
@@ -125,6 +164,7 @@ public final class Contents {
                     .computeIfAbsent(keyspace, name -> new Keyspace(name, Optional.empty()))
                     .count(new EtcdRow(item.value()));
         } else {
+            isInterleaved |= keyspaces.containsKey(DEFAULT) && keyspaces.get(DEFAULT).keyRows > 0;
             keysWithoutTtl += item.ttlMs() == 0 ? 1 : 0;
             if (item.key().equals(RESTORE_MARK)) {
                 mark = Optional.of(new String(item.value(), StandardCharsets.UTF_8));
@@ -168,6 +208,11 @@ public final class Contents {
     /** Whether the keys of {@code /v1/kv} were also those of the keyspace {@code default}, as with one shard. */
     public boolean sharesKeys() {
         return header().shards() == 1 && keys() > 0 && keyspaces.containsKey(DEFAULT);
+    }
+
+    /** Whether keys of {@code /v1/kv} follow rows of {@code default}, as in a compact backup. */
+    boolean isInterleaved() {
+        return isInterleaved;
     }
 
     /** Whether both APIs shared their keys, and clients of etcd's API have at most read them. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 
 import dev.ashlar.common.backup.BackupItem;
@@ -33,6 +34,8 @@ public final class EtcdRow {
     private static final String PLAIN_BYTES = "application/octet-stream";
 
     private final byte[] row;
+    /** Null until it is needed. */
+    private ProtoReader keyValue;
 
     public EtcdRow(byte[] row) {
         this.row = row;
@@ -57,6 +60,31 @@ public final class EtcdRow {
                 ProtoWriter.number(KV_VERSION, 1),
                 ProtoWriter.field(KV_VALUE, item.value()));
         return ProtoWriter.field(ROW_KEY, keyValue, ProtoWriter.number(SAVED_KEY_CHANGE, change));
+    }
+
+    /** The encoded row, which must not be changed. */
+    public byte[] bytes() {
+        return row;
+    }
+
+    /** The same key with a content type. Of a field that occurs twice, protobuf takes the last value. */
+    public EtcdRow withContentType(String type) throws IOException {
+        if (type.equals(contentType())) {
+            return this;
+        }
+        byte[] field = ProtoWriter.text(SAVED_KEY_CONTENT_TYPE, type.equals(PLAIN_BYTES) ? "" : type);
+        return new EtcdRow(ProtoWriter.field(ROW_KEY, new ProtoReader(row).bytes(ROW_KEY), field));
+    }
+
+    /** Whether this row can restore a key of {@code /v1/kv} alone. A row has no ttl, and only a printable content type. */
+    public boolean canStandFor(BackupItem key) throws IOException {
+        return key.ttlMs() == 0
+                && key.contentType().chars().allMatch(c -> c >= ' ' && c <= '~')
+                && Arrays.equals(value(), key.value());
+    }
+
+    public long modRevision() throws IOException {
+        return keyValue().number(KV_MOD_REVISION);
     }
 
     boolean isRevision() {
@@ -123,6 +151,9 @@ public final class EtcdRow {
     }
 
     private ProtoReader keyValue() throws IOException {
-        return new ProtoReader(row).message(ROW_KEY).message(SAVED_KEY_KV);
+        if (keyValue == null) {
+            keyValue = new ProtoReader(row).message(ROW_KEY).message(SAVED_KEY_KV);
+        }
+        return keyValue;
     }
 }

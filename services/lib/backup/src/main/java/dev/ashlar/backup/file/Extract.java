@@ -22,6 +22,7 @@ public final class Extract {
     public record Key(String name, byte[] value, String contentType, long ttlMs) {}
 
     private final Path file;
+    private final Contents backup;
     private final String keyspace;
     private final Predicate<String> selected;
     private final Map<Long, Long> leaseTtlsMs = new HashMap<>();
@@ -29,8 +30,9 @@ public final class Extract {
     private final Set<String> unfit = new HashSet<>();
     private long binaryKeys;
 
-    private Extract(Path file, String keyspace, Predicate<String> selected) {
+    private Extract(Path file, Contents backup, String keyspace, Predicate<String> selected) {
         this.file = file;
+        this.backup = backup;
         this.keyspace = keyspace;
         this.selected = selected;
     }
@@ -47,7 +49,7 @@ public final class Extract {
             throws IOException {
         boolean isDefault = keyspace.orElse(Contents.DEFAULT).equals(Contents.DEFAULT);
         boolean isShared = isDefault && backup.sharesKeys();
-        Extract extract = new Extract(file, keyspace.orElse(Contents.DEFAULT), selected);
+        Extract extract = new Extract(file, backup, keyspace.orElse(Contents.DEFAULT), selected);
         if (keyspace.isPresent() || isShared) {
             extract.survey();
         }
@@ -61,7 +63,7 @@ public final class Extract {
 
     /** Finds the leases, which follow the keys in a backup, and the keys that cannot be passed on. */
     private void survey() throws IOException {
-        Contents.read(file, (item, of) -> {
+        backup.read(file, (item, of) -> {
             if (!item.isOfKeyspace() || !of.equals(keyspace)) {
                 return;
             }
@@ -93,7 +95,7 @@ public final class Extract {
     }
 
     private void items(Consumer<Key> to) throws IOException {
-        Contents.read(file, (item, of) -> {
+        backup.read(file, (item, of) -> {
             if (!item.isOfKeyspace() && selected.test(item.key())) {
                 to.accept(new Key(item.key(), item.value(), item.contentType(), ttlMs(item.key(), item.ttlMs())));
             }
@@ -101,7 +103,7 @@ public final class Extract {
     }
 
     private void rows(Consumer<Key> to) throws IOException {
-        Contents.read(file, (item, of) -> {
+        backup.read(file, (item, of) -> {
             EtcdRow row = new EtcdRow(item.value());
             if (item.isOfKeyspace() && of.equals(keyspace) && row.isKey()) {
                 Optional<String> name = row.name().filter(selected).filter(each -> !unfit.contains(each));

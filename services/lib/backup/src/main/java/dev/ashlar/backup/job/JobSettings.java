@@ -33,6 +33,11 @@ record JobSettings(Map<String, String> environment) {
         return ApiClient.patient(connection());
     }
 
+    /** Without the variable a restore writes no temporary file: a pod is evicted when a volume exceeds its limit. */
+    Optional<Path> sortDirectory() {
+        return text("ASHLAR_SORT_DIR").map(Path::of);
+    }
+
     Connection connection() throws IOException {
         Optional<String> token = text("ASHLAR_TOKEN");
         Optional<String> tokenFile = text("ASHLAR_TOKEN_FILE");

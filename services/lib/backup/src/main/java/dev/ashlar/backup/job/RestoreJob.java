@@ -91,7 +91,7 @@ final class RestoreJob {
                 stores,
                 chosen.file(),
                 chosen.contents(),
-                new Restore.Options(resumes, settings.separatesApis(), settings.timeout()),
+                new Restore.Options(resumes, settings.separatesApis(), settings.timeout(), settings.sortDirectory()),
                 note -> System.out.println("restore: " + note));
         // The mark describes the cluster that contains it.
         restore.skip(Contents.RESTORE_MARK);

@@ -1,11 +1,16 @@
 package dev.ashlar.backup.restore;
 
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 
 /**
@@ -14,16 +19,46 @@ import dev.ashlar.client.http.Problem;
  */
 public final class KeyGate {
     /**
-     * Query of the reads of single keys and the create-only batches that pass while the keys are closed. A header would not
+     * Query of the reads, the lists and the create-only batches that pass while the keys are closed. A header would not
      * reach the stores through a proxy that drops those it does not know.
      */
     static final String PASS = "?restore=true";
 
+    /** Twice the keys that early clients may have. */
+    private static final int LISTED_KEYS_MAX = 20_000;
+
     private KeyGate() {}
 
-    /** Returns false if the cluster cannot close its keys. */
-    public static boolean close(ApiClient stores) throws InterruptedException {
-        return send(stores, "PUT").ok();
+    /**
+     * Closes the keys.
+     *
+     * @return the revision of shard 0, or 0 from a store before 0.4.0; empty if the cluster cannot close its keys
+     */
+    static OptionalLong close(ApiClient stores) throws InterruptedException {
+        Answer response = send(stores, "PUT");
+        return response.ok()
+                ? OptionalLong.of(JsonValue.of(response).path("revision").asLong())
+                : OptionalLong.empty();
+    }
+
+    /**
+     * The closed keys that {@code /v1/kv} has written, without those that only a row has restored. Empty if they are too many,
+     * or the cluster does not list them.
+     */
+    static Optional<Set<String>> list(ApiClient stores) throws InterruptedException {
+        Set<String> keys = new HashSet<>();
+        String cursor = "";
+        do {
+            Answer response = stores.send(
+                    Call.get("/v1/kv" + PASS + "&keys_only=true&limit=1000&cursor=" + Paths.encoded(cursor)));
+            if (!response.ok() || keys.size() >= LISTED_KEYS_MAX) {
+                return Optional.empty();
+            }
+            JsonValue page = JsonValue.of(response);
+            page.path("items").forEach(item -> keys.add(item.path("key").asText()));
+            cursor = page.path("cursor").asText();
+        } while (!cursor.isEmpty());
+        return Optional.of(keys);
     }
 
     /** Fails if the cluster keeps its keys closed, as for the restore of another backup. */

@@ -1,5 +1,6 @@
 package dev.ashlar.backup.restore;
 
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,9 +9,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -40,9 +38,7 @@ final class KeyWriter implements AutoCloseable {
     private final ApiClient stores;
     private final Duration timeout;
     private final Progress progress;
-    private final ExecutorService threads = Executors.newFixedThreadPool(IN_FLIGHT_MAX);
-    private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final InFlight requests = new InFlight(IN_FLIGHT_MAX);
     private final AtomicLong created = new AtomicLong();
     private final AtomicLong equal = new AtomicLong();
     private final AtomicLong different = new AtomicLong();
@@ -69,9 +65,7 @@ final class KeyWriter implements AutoCloseable {
     /** Waits for all batches, and throws the first failure. */
     void finish() throws InterruptedException {
         submit();
-        inFlight.acquire(IN_FLIGHT_MAX);
-        inFlight.release(IN_FLIGHT_MAX);
-        throwFailure();
+        requests.await();
     }
 
     long created() {
@@ -93,37 +87,21 @@ final class KeyWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
-        threads.close();
+        requests.close();
     }
 
     private void submit() throws InterruptedException {
         if (batch.isEmpty()) {
             return;
         }
-        inFlight.acquire();
-        throwFailure();
         List<BackupItem> items = batch;
         long bytes = batchBytes;
         batch = new ArrayList<>();
         batchBytes = 0;
-        threads.execute(() -> {
-            try {
-                create(items);
-                progress.add(items.size(), bytes);
-            } catch (InterruptedException | RuntimeException | Error failed) {
-                failure.compareAndSet(null, failed);
-            } finally {
-                inFlight.release();
-            }
+        requests.submit(() -> {
+            create(items);
+            progress.add(items.size(), bytes);
         });
-    }
-
-    private void throwFailure() {
-        Throwable failed = failure.get();
-        if (failed != null) {
-            throw failed instanceof RuntimeException known ? known : new IllegalStateException(failed);
-        }
     }
 
     private void create(List<BackupItem> items) throws InterruptedException {
@@ -162,22 +140,27 @@ final class KeyWriter implements AutoCloseable {
         return retry;
     }
 
+    /** The values bypass the JSON writer, which would look at every character although base64 needs no quoting. */
     private static Call request(List<BackupItem> items) {
-        List<Map<String, Object>> puts = new ArrayList<>();
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        String before = "{\"items\":[";
         for (BackupItem item : items) {
             Map<String, Object> put = JsonValue.object("op", "put", "key", item.key(), "absent", true);
-            put.put("value", Base64.getEncoder().encodeToString(item.value()));
             put.put("content_type", item.contentType());
             if (item.ttlMs() > 0) {
                 put.put("ttl", Math.max(item.ttlMs(), Limits.TTL_MS_MIN) + "ms");
             }
-            puts.add(put);
+            body.writeBytes((before + "{\"value\":\"").getBytes(StandardCharsets.UTF_8));
+            body.writeBytes(Base64.getEncoder().encode(item.value()));
+            body.writeBytes(("\"," + JsonValue.line(put).substring(1)).getBytes(StandardCharsets.UTF_8));
+            before = ",";
         }
+        body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
         return new Call(
                 "POST",
                 "/v1/batch" + KeyGate.PASS,
                 Map.of("Content-Type", "application/json"),
-                Optional.of(JsonValue.line(Map.of("items", puts)).getBytes(StandardCharsets.UTF_8)));
+                Optional.of(body.toByteArray()));
     }
 
     private void compare(BackupItem item) throws InterruptedException {

@@ -1,14 +1,14 @@
 package dev.ashlar.backup.restore;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
@@ -19,7 +19,7 @@ import dev.ashlar.common.backup.KeyOutcome;
 
 /**
  * Restores one keyspace of etcd's API. The keyspace refuses its clients from {@link #begin} to {@link #finish}, and its
- * leases begin in {@code finish}. Every request may be sent twice. Not thread-safe.
+ * leases begin in {@code finish}. Every request may be sent twice. Only {@link #write} is thread-safe.
  */
 final class KeyspaceWriter {
     static final int BODY_BYTES = 512 << 10;
@@ -54,7 +54,6 @@ final class KeyspaceWriter {
     private final String backup;
     private final boolean endsLeases;
     private final Optional<BackupItem> limits;
-    private final ByteArrayOutputStream body = new ByteArrayOutputStream();
     /** Users, leases and the revision, which follow the keys. */
     private final List<byte[]> lastRows = new ArrayList<>();
 
@@ -112,35 +111,43 @@ final class KeyspaceWriter {
         return endsLeases && response.status() == 400 ? stores.send(post(query, new byte[0])) : response;
     }
 
-    void add(byte[] row) throws InterruptedException {
-        if (new EtcdRow(row).isKey()) {
-            write(row);
-        } else {
-            lastRows.add(row);
-        }
+    /** Keeps a row that is no key for {@link #finish}. */
+    void addLast(byte[] row) {
+        lastRows.add(row);
     }
 
-    /** Sends the keys that were added. */
-    void flush() throws InterruptedException {
-        if (body.size() > 0) {
-            stores.ask(post(backup, body.toByteArray()));
-            body.reset();
-        }
+    /** Sends rows in one request. */
+    void write(List<byte[]> rows) throws InterruptedException {
+        stores.ask(post(backup, body(rows)));
     }
 
-    /** Starts the leases, and opens the keyspace to clients. */
+    /** Starts the leases, and opens the keyspace to clients. The store ignores keys that arrive later. */
     void finish() throws InterruptedException {
+        List<byte[]> batch = new ArrayList<>();
+        int bytes = 0;
         for (byte[] row : lastRows.isEmpty() ? List.of(EMPTY_KEYSPACE) : lastRows) {
-            write(row);
+            if (bytes > 0 && bytes + row.length > BODY_BYTES) {
+                write(batch);
+                batch.clear();
+                bytes = 0;
+            }
+            batch.add(row);
+            bytes += Integer.BYTES + row.length;
         }
-        flush();
+        write(batch);
     }
 
-    /** Creates the keys that the keyspace lacks, while it serves its clients. Needs neither {@link #begin} nor {@link #finish}. */
-    List<KeyOutcome> createMissing(List<byte[]> rows) throws InterruptedException {
-        rows.forEach(this::append);
-        Answer response = stores.send(post(backup + "&missing=true", body.toByteArray()));
-        body.reset();
+    /**
+     * Creates the keys that the keyspace lacks, while it serves its clients. Needs neither {@link #begin} nor {@link #finish}.
+     *
+     * @param user {@code NAME:PASSWORD} of one of etcd's users
+     */
+    List<KeyOutcome> createMissing(List<byte[]> rows, Optional<String> user) throws InterruptedException {
+        Call call = post(backup + "&missing=true", body(rows));
+        Map<String, String> headers = new HashMap<>(call.headers());
+        user.ifPresent(login -> headers.put(
+                KeyOutcome.USER_HEADER, Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8))));
+        Answer response = stores.send(new Call(call.method(), call.path(), headers, call.body()));
         if (response.status() == 400) {
             throw new RefusedException(
                     Problem.of(response).getMessage() + " The restore of a prefix needs stores of 0.4.0 or later.");
@@ -154,16 +161,11 @@ final class KeyspaceWriter {
                 .toList();
     }
 
-    private void write(byte[] row) throws InterruptedException {
-        if (body.size() + row.length > BODY_BYTES) {
-            flush();
-        }
-        append(row);
-    }
-
-    private void append(byte[] row) {
-        body.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(row.length).array());
-        body.writeBytes(row);
+    private static byte[] body(List<byte[]> rows) {
+        ByteBuffer body = ByteBuffer.allocate(
+                rows.stream().mapToInt(row -> Integer.BYTES + row.length).sum());
+        rows.forEach(row -> body.putInt(row.length).put(row));
+        return body.array();
     }
 
     private Call post(String query, byte[] rows) {

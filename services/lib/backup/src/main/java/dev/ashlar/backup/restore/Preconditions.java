@@ -42,6 +42,10 @@ final class Preconditions {
                 && shards.iterator().next().path("data").path("format").asInt() >= 4;
     }
 
+    static int shards(ApiClient stores) throws InterruptedException {
+        return JsonValue.of(stores.ask(Call.get("/v1/cluster"))).path("shards").size();
+    }
+
     /** A key of {@code /v1/kv} that does not expire. Others may be registrations of clients that came early. */
     static Optional<String> lastingKey(ApiClient stores) throws InterruptedException {
         String query = "?keys_only=true";
@@ -73,8 +77,7 @@ final class Preconditions {
         if (!backup.sharesKeys() && !hasSeparateKeys) {
             return false;
         }
-        int shards =
-                JsonValue.of(stores.ask(Call.get("/v1/cluster"))).path("shards").size();
+        int shards = shards(stores);
         if (shards == 0) {
             throw new IOException("the cluster has no shards yet; nothing was changed");
         }
@@ -95,7 +98,7 @@ final class Preconditions {
     private static void requireNoKeyTwice(Path file, Contents backup) throws IOException {
         Map<String, ByteBuffer> etcdKeys = new HashMap<>();
         Set<String> leased = new HashSet<>();
-        Contents.read(file, (item, keyspace) -> {
+        backup.read(file, (item, keyspace) -> {
             EtcdRow row = new EtcdRow(item.value());
             Optional<String> name = item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey()
                     ? row.name()
@@ -107,7 +110,7 @@ final class Preconditions {
                 }
             }
         });
-        Contents.read(file, (item, keyspace) -> {
+        backup.read(file, (item, keyspace) -> {
             ByteBuffer other = item.isOfKeyspace() ? null : etcdKeys.get(item.key());
             if (other != null
                     && (item.ttlMs() > 0 || leased.contains(item.key()) || !other.equals(hash(item.value())))) {

@@ -9,14 +9,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.backup.file.Progress;
+import dev.ashlar.backup.file.SharedKeys;
 import dev.ashlar.backup.restore.KeyspaceWriter.Check;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
@@ -30,19 +31,23 @@ import dev.ashlar.common.backup.BackupItem;
  * <ol>
  *   <li>{@link #check} that the cluster is empty, and accepts the keyspaces and the shards of the backup.
  *   <li>{@link #begin}: close the keyspaces to clients, and raise the revisions above those of the backup.
- *   <li>{@link #write}: close {@code /v1/kv} to clients, and write its keys, then those of the keyspaces. At the end start all
+ *   <li>{@link #write}: close {@code /v1/kv} to clients, and write its keys and the rows of the keyspaces. At the end start all
  *       leases, and open the keyspaces and {@code /v1/kv}.
  * </ol>
  *
  * <p>Nothing is overwritten, so an interrupted restore can be resumed. A failed request is an {@code AshlarException}.
  */
 public final class Restore {
+    /** More revisions than locks and expiries take between two requests. */
+    private static final long REVISIONS_AHEAD = 10_000;
+
     /**
      * @param resumes whether the cluster may have keys: of an interrupted restore, or because only some are missing
      * @param separatesApis whether keys that both APIs share may be restored into a cluster with several shards
      * @param timeout how long a key is retried while its shard is unavailable
+     * @param sortDirectory where large values may be sorted in a temporary file
      */
-    public record Options(boolean resumes, boolean separatesApis, Duration timeout) {}
+    public record Options(boolean resumes, boolean separatesApis, Duration timeout, Optional<Path> sortDirectory) {}
 
     /**
      * @param created keys of {@code /v1/kv} that were created
@@ -69,6 +74,12 @@ public final class Restore {
     /** Whether the restore makes the rows of {@code default} that the backup lacks. */
     private boolean addsRowsOfSharedKeys;
 
+    private boolean takesOnlyDefault;
+    /** Revision of the shard when its keys were closed; 0 if unknown. */
+    private long closedAt;
+    /** Keys of {@code /v1/kv} that their rows have restored. */
+    private long keysInRows;
+
     /** @param notes receives what the user should know about a restore that succeeds */
     public Restore(ApiClient stores, Path file, Contents backup, Options options, Consumer<String> notes) {
         this.stores = stores;
@@ -81,6 +92,11 @@ public final class Restore {
     /** Leaves a key of {@code /v1/kv} out. */
     public void skip(String key) {
         skipped.add(key);
+    }
+
+    /** Leaves the named keyspaces out. */
+    void takeOnlyDefault() {
+        takesOnlyDefault = true;
     }
 
     /**
@@ -100,7 +116,8 @@ public final class Restore {
         boolean isClosed = resumesCluster && KeyGate.isClosed(stores);
         if (isClosed && writer(Contents.DEFAULT, Optional.empty()).check(true).isOfUnfinishedRestore()) {
             throw new RefusedException("the interrupted restore is that of another backup; nothing was changed. Resume"
-                    + " with that backup, or restore this one into a new cluster.");
+                    + " with that backup, with `--only-keyspace default` only if it began so, or restore this one into"
+                    + " a new cluster.");
         }
         boolean isRunning = resumesCluster && !isClosed && isRunning();
         for (var entry : writers().entrySet()) {
@@ -183,26 +200,37 @@ public final class Restore {
 
     /** Closes {@code /v1/kv} to clients until {@link #write} ends. */
     public void closeKeys() throws InterruptedException {
-        if (isOfWholeCluster() && !KeyGate.close(stores)) {
+        OptionalLong revision = isOfWholeCluster() ? KeyGate.close(stores) : OptionalLong.of(0);
+        closedAt = revision.orElse(0);
+        if (revision.isEmpty()) {
             notes.accept("the cluster does not have data format 4, so clients of /v1/kv see the keys as they arrive");
         }
     }
 
-    /** Writes all keys, and opens them to clients. A resumed restore does not close them: the cluster may be in use. */
+    /** Writes all keys, and opens them to clients. A resumed restore does not close the keys of a cluster in use. */
     public Result write(Progress progress) throws IOException, InterruptedException {
-        if (!options.resumes()) {
+        boolean fillsKeyTable = backup.sharesKeys()
+                && keyspaces.containsKey(Contents.DEFAULT)
+                && Preconditions.hasOneKeyTable(stores)
+                && keyspaces.get(Contents.DEFAULT).check(false).isOfUnfinishedRestore();
+        if (!options.resumes() || (fillsKeyTable && closedAt == 0)) {
             closeKeys();
         }
-        try (KeyWriter keys = new KeyWriter(stores, options.timeout(), progress)) {
-            // A row of default adds etcd's revisions and lease to a shared key, so the keys of /v1/kv come first.
-            Contents.read(file, (item, keyspace) -> {
-                if (!item.isOfKeyspace() && !skipped.contains(item.key())) {
-                    keys.add(item);
-                }
-            });
+        Optional<Set<String>> existing = fillsKeyTable && endWatches() ? KeyGate.list(stores) : Optional.empty();
+        try (KeyWriter keys = new KeyWriter(stores, options.timeout(), progress);
+                RowWriter rows = new RowWriter(options.sortDirectory(), progress)) {
+            if (existing.isPresent()) {
+                writeOnce(keys, rows, existing.get(), progress);
+            } else {
+                writeKeysThenRows(keys, rows);
+            }
             keys.finish();
+            rows.flush();
             keys.conflicts().ifPresent(conflicts::addFirst);
-            writeKeyspaces(progress);
+            // A store makes no backup while default is being restored, so default ends last.
+            for (KeyspaceWriter keyspace : keyspaces.sequencedValues().reversed()) {
+                keyspace.finish();
+            }
             if (isOfWholeCluster()) {
                 KeyGate.open(stores);
             }
@@ -213,50 +241,82 @@ public final class Restore {
                     .sum();
             // In a cluster that was empty, an equal key is from a request whose response was lost.
             long present = options.resumes() ? keys.equal() : 0;
-            return new Result(keys.created() + keys.equal() - present, present, etcdKeys, List.copyOf(conflicts));
+            long created = keysInRows + keys.created() + keys.equal() - present;
+            return new Result(created, present, etcdKeys, List.copyOf(conflicts));
         }
     }
 
-    private void writeKeyspaces(Progress progress) throws IOException, InterruptedException {
-        if (keyspaces.isEmpty()) {
-            return;
-        }
-        AtomicInteger position = new AtomicInteger();
-        Contents.read(file, (item, keyspace) -> {
-            String target = item.isOfKeyspace() ? keyspace : Contents.DEFAULT;
-            int change = position.getAndIncrement();
-            if (item.beginsKeyspace()) {
-                flushKeyspaces();
-            } else if (keyspaces.containsKey(target) && belongsIn(target, item)) {
-                // The key had this value at the saved revision, so its mod_revision neither falls nor means another
-                // value.
-                byte[] row = item.isOfKeyspace()
-                        ? item.value()
-                        : EtcdRow.createdAt(item, backup.revisionOfDefault(), change);
-                keyspaces.get(target).add(row);
-                progress.add(0, item.payloadBytes());
+    /**
+     * A row adds no event to the history, so a client that has listed the keys before they were closed must list again. A jump
+     * of the revision ends its watch. Returns false if the shard cannot jump.
+     */
+    private boolean endWatches() throws InterruptedException {
+        return closedAt > 0
+                && raise(Math.max(backup.restoredAbove(), closedAt + REVISIONS_AHEAD))
+                        .ok();
+    }
+
+    /**
+     * Restores each shared key by its row alone.
+     *
+     * @param existing keys that {@code keys} compares, since a store drops the row of a key with another value in silence
+     */
+    private void writeOnce(KeyWriter keys, RowWriter rows, Set<String> existing, Progress progress)
+            throws IOException, InterruptedException {
+        SharedKeys.Pairs pairs = (key, row) -> {
+            EtcdRow typed = row.withContentType(key.contentType());
+            // A resumed restore may send a leased key only as its saved row, which would drop a row's content type.
+            boolean mayLoseType = typed.lease() != 0 && typed.hasContentType();
+            if (mayLoseType || existing.contains(key.key()) || !row.canStandFor(key)) {
+                addKey(keys, key);
+                keys.finish();
+            } else if (!skipped.contains(key.key())) {
+                keysInRows++;
+                progress.add(1, 0);
             }
+            addRow(rows, Contents.DEFAULT, typed);
+        };
+        SharedKeys.read(file, backup, pairs, (item, keyspace) -> {
+            addKey(keys, item);
+            addRow(rows, keyspace, item);
         });
-        flushKeyspaces();
-        // A store makes no backup while default is being restored, so default ends last.
-        for (KeyspaceWriter keyspace : keyspaces.sequencedValues().reversed()) {
-            keyspace.finish();
+    }
+
+    /** A row of {@code default} adds etcd's revisions and lease to a shared key, so the keys of {@code /v1/kv} come first. */
+    private void writeKeysThenRows(KeyWriter keys, RowWriter rows) throws IOException, InterruptedException {
+        if (backup.keys() > 0) {
+            backup.read(file, (item, _) -> addKey(keys, item));
+            keys.finish();
+        }
+        Contents.Visitor<InterruptedException> saved = (item, keyspace) -> addRow(rows, keyspace, item);
+        if (addsRowsOfSharedKeys) {
+            SharedKeys.Pairs made = (key, row) -> {
+                if (!skipped.contains(key.key())) {
+                    addRow(rows, Contents.DEFAULT, row);
+                }
+            };
+            SharedKeys.read(file, backup, made, saved);
+        } else if (!keyspaces.isEmpty() && !backup.keyspaces().isEmpty()) {
+            backup.read(file, saved);
         }
     }
 
-    /** Whether a row, or a key of {@code /v1/kv}, is written to a keyspace. */
-    private boolean belongsIn(String keyspace, BackupItem item) {
-        if (!item.isOfKeyspace()) {
-            // The row of a key with a ttl could arrive after its expiry, and bring the key back without the ttl.
-            return addsRowsOfSharedKeys && item.ttlMs() == 0 && !skipped.contains(item.key());
+    private void addKey(KeyWriter keys, BackupItem item) throws InterruptedException {
+        if (!item.isOfKeyspace() && !skipped.contains(item.key())) {
+            keys.add(item);
         }
+    }
+
+    private void addRow(RowWriter rows, String keyspace, BackupItem item) throws IOException, InterruptedException {
+        if (item.isOfKeyspace() && !item.beginsKeyspace()) {
+            addRow(rows, keyspace, new EtcdRow(item.value()));
+        }
+    }
+
+    private void addRow(RowWriter rows, String keyspace, EtcdRow row) throws IOException, InterruptedException {
         boolean beginsEmpty = separatesHttpOnlyKeys && options.separatesApis() && keyspace.equals(Contents.DEFAULT);
-        return !beginsEmpty || !new EtcdRow(item.value()).isKey();
-    }
-
-    private void flushKeyspaces() throws InterruptedException {
-        for (KeyspaceWriter keyspace : keyspaces.values()) {
-            keyspace.flush();
+        if (keyspaces.containsKey(keyspace) && !(beginsEmpty && row.isKey())) {
+            rows.add(keyspaces.get(keyspace), row);
         }
     }
 
@@ -291,13 +351,16 @@ public final class Restore {
             writers.put(Contents.DEFAULT, writer(Contents.DEFAULT, Optional.empty()));
         }
         for (Contents.Keyspace keyspace : backup.keyspaces()) {
-            writers.put(keyspace.name(), writer(keyspace.name(), keyspace.limits()));
+            if (!takesOnlyDefault || keyspace.name().equals(Contents.DEFAULT)) {
+                writers.put(keyspace.name(), writer(keyspace.name(), keyspace.limits()));
+            }
         }
         return writers;
     }
 
     private KeyspaceWriter writer(String name, Optional<BackupItem> limits) {
-        return new KeyspaceWriter(stores, backup.header(), name, limits, isOfWholeCluster());
+        var identity = takesOnlyDefault ? KeyspaceRestore.identity(backup.header(), name) : backup.header();
+        return new KeyspaceWriter(stores, identity, name, limits, isOfWholeCluster() && !takesOnlyDefault);
     }
 
     /** A keyspace is in use. Only the missing keys of {@code /v1/kv} can be restored beside it. */
@@ -325,7 +388,7 @@ public final class Restore {
     /** Through {@code /v1/kv} alone these keys would come back without their leases, and never expire. Returns their number. */
     private int skipLeasedKeys() throws IOException {
         Set<String> leased = new HashSet<>();
-        Contents.read(file, (item, keyspace) -> {
+        backup.read(file, (item, keyspace) -> {
             EtcdRow row = new EtcdRow(item.value());
             if (item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey() && row.lease() != 0) {
                 row.name().ifPresent(leased::add);
@@ -337,14 +400,20 @@ public final class Restore {
 
     /** ETags and fencing tokens of the lost cluster must not repeat. A cluster that is not finalized cannot do that. */
     private void raiseRevisions() throws InterruptedException {
-        Answer response = stores.send(
-                new Call("POST", "/v1/revision?above=" + backup.restoredAbove(), Map.of(), Optional.empty()));
-        if (response.status() == 429 || response.status() >= 500) {
-            throw Problem.of(response);
-        }
-        if (!response.ok()) {
+        Answer response = raise(backup.restoredAbove());
+        if (!response.ok() && takesOnlyDefault) {
+            notes.accept("ETags continue from this cluster's revision, and may repeat those of another cluster");
+        } else if (!response.ok()) {
             notes.accept("revisions (ETags) and fencing tokens start over, so clients must read again before they"
                     + " compare: " + Problem.of(response).getMessage());
         }
+    }
+
+    private Answer raise(long revision) throws InterruptedException {
+        Answer response = stores.send(new Call("POST", "/v1/revision?above=" + revision, Map.of(), Optional.empty()));
+        if (response.status() == 429 || response.status() >= 500) {
+            throw Problem.of(response);
+        }
+        return response;
     }
 }

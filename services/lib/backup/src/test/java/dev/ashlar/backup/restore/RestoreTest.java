@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,7 @@ import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
+import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.BackupItem;
 
 import static dev.ashlar.backup.Samples.backup;
@@ -34,9 +37,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Restore.Options PLAIN = new Restore.Options(false, false, TIMEOUT);
-    private static final Restore.Options RESUME = new Restore.Options(true, false, TIMEOUT);
-    private static final Restore.Options SEPARATE = new Restore.Options(false, true, TIMEOUT);
+    private static final Restore.Options PLAIN = new Restore.Options(false, false, TIMEOUT, Optional.empty());
+    private static final Restore.Options RESUME = new Restore.Options(true, false, TIMEOUT, Optional.empty());
+    private static final Restore.Options SEPARATE = new Restore.Options(false, true, TIMEOUT, Optional.empty());
 
     /** Keys that both APIs share, in the order of a compact backup; {@code leader} has a lease. */
     private static final BackupItem[] SHARED = {
@@ -248,7 +251,7 @@ class RestoreTest {
         cluster.shards = 3;
         cluster.keyspacesInUse.add("default");
 
-        assertThat(restore(backup(SHARED), new Restore.Options(true, true, TIMEOUT))
+        assertThat(restore(backup(SHARED), new Restore.Options(true, true, TIMEOUT, Optional.empty()))
                         .conflicts())
                 .singleElement()
                 .asString()
@@ -359,12 +362,90 @@ class RestoreTest {
                 .hasMessageContaining("default is being restored");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSharedKeyIsSentOnceWithItsContentType(boolean isCompact) throws Exception {
+        useKeyTable();
+        List<BackupItem> items = new ArrayList<>(List.of(keyRow("binary", "0", 0), item("brief", "1", 5_000)));
+        items.addAll(List.of(SHARED));
+        items.add(6, item("session", "2", 5_000));
+        if (!isCompact) {
+            items.sort(Comparator.comparing(BackupItem::isOfKeyspace));
+        }
+
+        Restore.Result result = restore(backup(items.toArray(BackupItem[]::new)), PLAIN);
+
+        assertThat(result).isEqualTo(new Restore.Result(4, 0, 3, List.of()));
+        assertThat(cluster.keys)
+                .as("keys with a ttl, or with both a lease and a content type")
+                .containsOnlyKeys("brief", "leader", "session");
+        assertThat(cluster.savedRows)
+                .filteredOn(EtcdRow::isKey)
+                .extracting(EtcdRow::contentType)
+                .containsExactly("application/octet-stream", "text/plain", "text/plain");
+        assertThat(cluster.writesWhileClosed).as("watches end first").startsWith("revision");
+    }
+
+    @Test
+    void aKeyThatAClientHasWrittenIsReportedAlthoughRowsRestoreTheOthers() throws Exception {
+        useKeyTable();
+        cluster.keys.putAll(Map.of("a", "on the first page", "config", "changed"));
+
+        Restore.Result result = restore(
+                backup(item("b", "1"), keyRow("b", "1", 0), SHARED[0], SHARED[1], revisionRow(2)), RESUME);
+
+        assertThat(result.conflicts()).singleElement().asString().contains("the key config");
+        assertThat(cluster.forms).containsOnlyKeys("config");
+    }
+
+    @Test
+    void theLastRowWaitsForAStalledRequest() throws Exception {
+        String value = "x".repeat(300_000);
+        cluster.stalledRows.set(1);
+
+        restore(backup(keyRow("a", value, 0), keyRow("b", value, 0), revisionRow(2)), PLAIN);
+
+        assertThat(cluster.writes).endsWith("default: key", "default: key", "default: revision");
+    }
+
+    @Test
+    void aFileThatChangesAfterItsVerificationOpensNothing() throws Exception {
+        useKeyTable();
+        byte[] verified = backup(SHARED);
+        byte[] flipped = verified.clone();
+        flipped[100] ^= 1;
+        BackupItem[] edited = SHARED.clone();
+        edited[0] = item("config", "2");
+
+        for (byte[] changed : List.of(flipped, backup(2, SHARED), backup(edited), Arrays.copyOf(verified, 200))) {
+            cluster.isClosed = false;
+            cluster.keys.clear();
+
+            assertThatThrownBy(() -> restore(verified, changed, PLAIN)).isInstanceOf(BackupException.class);
+            assertThat(cluster.isClosed).isTrue();
+            assertThat(cluster.writes).doesNotContain("default: lease revision");
+        }
+    }
+
+    private void useKeyTable() {
+        cluster.format = 4;
+        cluster.listsClosedKeys = true;
+        cluster.keyspacesBegun.add("default");
+    }
+
     private Restore.Result restore(byte[] backup, Restore.Options options) throws IOException, InterruptedException {
+        return restore(backup, backup, options);
+    }
+
+    /** @param later what the file has when the writes begin */
+    private Restore.Result restore(byte[] backup, byte[] later, Restore.Options options)
+            throws IOException, InterruptedException {
         Path file = Files.write(directory.resolve("a.backup"), backup);
         try (ApiClient stores = ApiClient.patient(
                 new Connection(Endpoints.parse(cluster.url()), Optional.empty(), Optional.empty(), TIMEOUT))) {
             Restore restore = new Restore(stores, file, Contents.verify(file, silent()), options, notes::add);
             assertThat(restore.check()).isEmpty();
+            Files.write(file, later);
             restore.begin();
             return restore.write(silent());
         }

@@ -83,6 +83,11 @@ public final class BackupReader {
         return header;
     }
 
+    /** A hash of the CRCs of all frames so far, which tells whether two readers have read the same. */
+    public long fingerprint() {
+        return frames.fingerprint();
+    }
+
     /** The shards that were read completely. */
     public List<ShardSummary> shards() {
         return List.copyOf(shards);

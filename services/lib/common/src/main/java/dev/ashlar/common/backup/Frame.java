@@ -63,6 +63,7 @@ record Frame(byte type, byte[] bytes, int length) {
         private final DataInputStream in;
         private byte[] buffer = new byte[0];
         private int crc;
+        private long fingerprint;
 
         Reader(InputStream in) {
             this.in = new DataInputStream(in);
@@ -85,10 +86,15 @@ record Frame(byte type, byte[] bytes, int length) {
                 if (crc != frame.crc()) {
                     throw new BackupException("a frame's checksum does not match: the backup is damaged");
                 }
+                fingerprint = 31 * fingerprint + crc;
                 return frame;
             } catch (EOFException cut) {
                 throw new BackupException("the backup ends too early: it was interrupted");
             }
+        }
+
+        long fingerprint() {
+            return fingerprint;
         }
 
         /** As {@link #next}, and writes the frame with the checksum that it came with. */

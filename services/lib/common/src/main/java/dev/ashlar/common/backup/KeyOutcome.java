@@ -10,4 +10,7 @@ public enum KeyOutcome {
 
     /** Limit of the keys in one request, each of which is a transaction. */
     public static final int KEYS_MAX = 64;
+
+    /** Header of the request with {@code NAME:PASSWORD} of one of etcd's users, in base64. */
+    public static final String USER_HEADER = "Ashlar-Etcd-User";
 }

@@ -142,7 +142,10 @@ public final class EtcdBackend implements Backend {
             return Future.failedFuture(guestRefusal(caller));
         }
         return permissions.loginByPassword(
-                caller, name, login, () -> leader.ask(number, Method.AUTHENTICATE, login, asker(caller.withToken(""))));
+                caller.address(),
+                name,
+                login,
+                () -> leader.ask(number, Method.AUTHENTICATE, login, asker(caller.withToken(""))));
     }
 
     private EtcdException guestRefusal(Caller caller) {

@@ -12,6 +12,8 @@ import com.google.protobuf.Message;
 import io.vertx.core.Future;
 
 import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.AuthenticateRequest;
+import dev.ashlar.etcd.proto.AuthenticateResponse;
 import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.CopyStep;
@@ -109,9 +111,15 @@ public class LeaderCalls {
                 });
     }
 
-    /** Runs a transaction as a client of etcd's API without a login does. Returns whether its comparisons held. */
-    public Future<Boolean> transact(int keyspace, TxnRequest request) {
-        return ask(keyspace, Method.TXN, request, thisStore())
+    /** Checks the password of one of etcd's users, and returns a login. The caller throttles guesses. */
+    public Future<String> authenticate(int keyspace, AuthenticateRequest request) {
+        return ask(keyspace, Method.AUTHENTICATE, request, thisStore())
+                .map(bytes -> read(() -> AuthenticateResponse.parseFrom(bytes)).getToken());
+    }
+
+    /** Runs a transaction as a client of etcd's API does, whose login may be empty. Returns whether its comparisons held. */
+    public Future<Boolean> transact(int keyspace, TxnRequest request, String login) {
+        return ask(keyspace, Method.TXN, request, new Asker(login, store.member(), LeaderClient.NEVER_CANCELLED))
                 .map(bytes -> read(() -> TxnResponse.parseFrom(bytes)).getSucceeded());
     }
 

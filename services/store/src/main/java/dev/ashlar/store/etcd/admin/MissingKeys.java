@@ -18,6 +18,7 @@ import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
+import dev.ashlar.store.etcd.adapter.Problems;
 
 /** Writes keys of a backup into a keyspace that is in use, each by an ordinary create-if-absent transaction. */
 final class MissingKeys {
@@ -48,15 +49,29 @@ final class MissingKeys {
     }
 
     /** Returns a line with the {@link KeyOutcome} of each key. After a failure, some keys may have been created. */
-    Future<String> create(LeaderCalls leader, int keyspace) {
+    Future<String> create(LeaderCalls leader, int keyspace, String login) {
         List<Future<KeyOutcome>> outcomes =
-                puts.stream().map(put -> create(leader, keyspace, put)).toList();
+                puts.stream().map(put -> create(leader, keyspace, login, put)).toList();
         return Future.join(outcomes).map(_ -> outcomes.stream()
                 .map(outcome -> outcome.result().name() + "\n")
                 .collect(Collectors.joining()));
     }
 
-    private static Future<KeyOutcome> create(LeaderCalls leader, int keyspace, PutRequest put) {
+    /** The response to a failure of the login or of a transaction. */
+    static ApiException problem(Throwable failed) {
+        String why =
+                switch (failed instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE) {
+                    case USER_EMPTY -> "this keyspace requires a login. Nothing was changed; add --user NAME";
+                    case AUTH_FAILED -> "the name or the password of --user is wrong. Nothing was changed";
+                    case AUTH_NOT_ENABLED -> "this keyspace has no logins. Nothing was changed; leave --user out";
+                    case PERMISSION_DENIED, INVALID_TOKEN ->
+                        "the user may not read and write all of these keys. Some may be restored; repeat as root";
+                    default -> "";
+                };
+        return why.isEmpty() ? Problems.of(failed) : new ApiException(ErrorCode.FORBIDDEN, why);
+    }
+
+    private static Future<KeyOutcome> create(LeaderCalls leader, int keyspace, String login, PutRequest put) {
         TxnRequest ifAbsent = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
                         .setKey(put.getKey())
@@ -67,7 +82,7 @@ final class MissingKeys {
         if (ifAbsent.getSerializedSize() > TRANSACTION_BYTES_MAX) {
             return Future.succeededFuture(KeyOutcome.TOO_LARGE);
         }
-        return leader.transact(keyspace, ifAbsent)
+        return leader.transact(keyspace, ifAbsent, login)
                 .map(wasAbsent -> wasAbsent ? KeyOutcome.CREATED : KeyOutcome.EXISTS)
                 .recover(failed ->
                         failed instanceof EtcdException refused && refused.error() == EtcdError.LEASE_NOT_FOUND

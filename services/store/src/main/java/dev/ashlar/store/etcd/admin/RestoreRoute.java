@@ -3,6 +3,9 @@ package dev.ashlar.store.etcd.admin;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
 import java.util.Set;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -10,15 +13,18 @@ import jakarta.inject.Singleton;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.UnsafeByteOperations;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.common.backup.KeyOutcome;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
+import dev.ashlar.etcd.proto.AuthenticateRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
@@ -29,10 +35,11 @@ import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
+import dev.ashlar.store.etcd.local.Permissions;
 
 /**
- * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, in the order of the
- * backup. The first request may have none. With {@code check=true} it only says whether the cluster takes them. A request may
+ * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, with the
+ * revision last. The first request may have none. With {@code check=true} it only says whether the cluster takes them. A request may
  * be sent twice. With {@code missing=true} the rows are {@link MissingKeys}.
  */
 @Singleton
@@ -45,14 +52,22 @@ class RestoreRoute {
     private final LeaderCalls leader;
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
+    private final Permissions permissions;
 
     @Inject
-    RestoreRoute(Bodies bodies, EtcdBackends backends, LeaderCalls leader, RouteSupport calls, KeyspaceAudit audit) {
+    RestoreRoute(
+            Bodies bodies,
+            EtcdBackends backends,
+            LeaderCalls leader,
+            RouteSupport calls,
+            KeyspaceAudit audit,
+            Permissions permissions) {
         this.bodies = bodies;
         this.backends = backends;
         this.leader = leader;
         this.calls = calls;
         this.audit = audit;
+        this.permissions = permissions;
     }
 
     void register(@Observes Router router) {
@@ -100,12 +115,33 @@ class RestoreRoute {
     }
 
     private void create(HttpServerRequest request, String keyspace, MissingKeys keys) {
+        Optional<AuthenticateRequest> user = Optional.ofNullable(request.getHeader(KeyOutcome.USER_HEADER))
+                .filter(_ -> !permissions.areNeeded())
+                .map(RestoreRoute::user);
+        String address = request.remoteAddress().hostAddress();
         backends.number(keyspace)
-                .compose(number -> keys.create(leader, number))
+                .compose(number -> user.map(named -> permissions.loginByPassword(
+                                address, keyspace, named, () -> leader.authenticate(number, named)))
+                        .orElseGet(() -> Future.succeededFuture(""))
+                        .compose(login -> keys.create(leader, number, login)))
                 .onSuccess(outcomes -> request.response()
                         .putHeader("Content-Type", "text/plain")
                         .end(outcomes))
-                .onFailure(failed -> calls.fail(request, Problems.of(failed)));
+                .onFailure(failed -> calls.fail(request, MissingKeys.problem(failed)));
+    }
+
+    private static AuthenticateRequest user(String header) {
+        try {
+            String[] parts = new String(Base64.getDecoder().decode(header), StandardCharsets.UTF_8).split(":", 2);
+            return AuthenticateRequest.newBuilder()
+                    .setName(parts[0])
+                    .setPassword(parts.length == 2 ? parts[1] : "")
+                    .build();
+        } catch (IllegalArgumentException malformed) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    KeyOutcome.USER_HEADER + " must be NAME:PASSWORD in base64. Nothing was changed");
+        }
     }
 
     private Future<?> restore(String keyspace, Restoration part, Actor actor) {
@@ -146,6 +182,9 @@ class RestoreRoute {
         int length = left.getInt();
         ByteBuffer row = left.slice(left.position(), length);
         left.position(left.position() + length);
-        return CodedInputStream.newInstance(row);
+        // The values stay in the body until the command is encoded.
+        CodedInputStream in = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
+        in.enableAliasing(true);
+        return in;
     }
 }

@@ -110,19 +110,19 @@ public class Permissions {
 
     /** {@code Authenticate} of one of etcd's users, behind the throttle. */
     public <T> Future<T> loginByPassword(
-            Caller caller, String keyspace, AuthenticateRequest login, Supplier<Future<T>> check) {
+            String address, String keyspace, AuthenticateRequest login, Supplier<Future<T>> check) {
         Authenticator authenticator = access.authenticator();
         String credential = TokenTable.proof(keyspace + " " + login.getName() + "\0" + login.getPassword());
         try {
-            authenticator.throttle(caller.address(), credential);
+            authenticator.throttle(address, credential);
         } catch (ApiException throttled) {
             return Future.failedFuture(EtcdError.TOO_MANY_REQUESTS.exception());
         }
         return check.get().andThen(result -> {
             if (result.succeeded()) {
-                authenticator.accepted(caller.address(), credential);
+                authenticator.accepted(address, credential);
             } else if (result.cause() instanceof EtcdException refused && refused.error() == EtcdError.AUTH_FAILED) {
-                authenticator.failed(caller.address());
+                authenticator.failed(address);
             }
         });
     }

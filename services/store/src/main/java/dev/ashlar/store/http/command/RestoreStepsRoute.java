@@ -1,6 +1,7 @@
 package dev.ashlar.store.http.command;
 
 import java.util.Set;
+import java.util.function.LongConsumer;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -18,6 +19,7 @@ import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replicas;
@@ -57,7 +59,7 @@ public class RestoreStepsRoute {
         KvCommand.Raise raise = new KvCommand.Raise(query.number("above", 0, Limits.RAISED_REVISION_MAX, -1));
         requireFormat(KvCommand.Raise.FORMAT, "revisions can be raised");
         Actor actor = audit.actor(request);
-        submit(request, calls.shards(map), raise, () -> {
+        submit(request, calls.shards(map), raise, _ -> {
             audit.event("restore_started", actor, "raise the revisions above " + raise.revision());
             calls.json(request, 200, "{\"above\":" + raise.revision() + "}\n");
         });
@@ -70,15 +72,15 @@ public class RestoreStepsRoute {
         Actor actor = audit.actor(request);
         KvCommand closing = new KvCommand.Closing(isClosed);
         int shards = calls.shards(map);
-        Runnable respond = () -> {
+        LongConsumer respond = revision -> {
             audit.event(
                     isClosed ? "keys_closed" : "keys_opened",
                     actor,
                     (isClosed ? "close" : "open") + " the keys of /v1/kv to clients");
-            calls.json(request, 200, "{\"closed\":" + isClosed + "}\n");
+            calls.json(request, 200, "{\"closed\":" + isClosed + ",\"revision\":" + revision + "}\n");
         };
         // Shard 0 has the keyspaces and may refuse, so it goes first: no other shard has changed then.
-        submit(request, 1, closing, shards == 1 ? respond : () -> submit(request, shards, closing, respond));
+        submit(request, 1, closing, shards == 1 ? respond : _ -> submit(request, shards, closing, respond));
     }
 
     private void requireFormat(int format, String what) {
@@ -89,8 +91,8 @@ public class RestoreStepsRoute {
         }
     }
 
-    /** Submits a command to the first {@code shards} shards. */
-    private void submit(HttpServerRequest request, int shards, KvCommand command, Runnable applied) {
+    /** Submits a command to the first {@code shards} shards. {@code applied} receives the revision of shard 0. */
+    private void submit(HttpServerRequest request, int shards, KvCommand command, LongConsumer applied) {
         commands.submitToAll(
                 shards,
                 CommandCall.of(command),
@@ -98,7 +100,7 @@ public class RestoreStepsRoute {
                     outcomes.forEach(outcome -> {
                         var unused = Outcome.result(outcome);
                     });
-                    applied.run();
+                    applied.accept(((KvResult.Raised) Outcome.result(outcomes.getFirst())).revision());
                 }));
     }
 }

@@ -12,7 +12,8 @@ import dev.ashlar.store.kv.scan.ScanRequest;
 
 /** A scan as the parameters of a URL, both ways. Pure. */
 final class ScanParameters {
-    private static final Set<String> KNOWN = Set.of("prefix", "from", "to", "limit", "cursor", "keys_only", "reverse");
+    private static final Set<String> KNOWN =
+            Set.of("prefix", "from", "to", "limit", "cursor", "keys_only", "reverse", "restore");
 
     private ScanParameters() {}
 
@@ -28,7 +29,8 @@ final class ScanParameters {
                 query.number("limit", 1, Limits.SCAN_LIMIT_MAX, Limits.SCAN_LIMIT_DEFAULT),
                 reverse,
                 query.flag("keys_only"),
-                cursor.map(text -> ScanCursor.decode(text, reverse).afterKey()));
+                cursor.map(text -> ScanCursor.decode(text, reverse).afterKey()),
+                query.flag("restore"));
     }
 
     /** Writes them, for another store. */
@@ -42,6 +44,9 @@ final class ScanParameters {
         }
         if (request.keysOnly()) {
             out.append("&keys_only=true");
+        }
+        if (request.isOfRestore()) {
+            out.append("&restore=true");
         }
         request.afterKey().ifPresent(key -> add(out, "cursor", new ScanCursor(key, request.reverse()).encode()));
         return out.toString();

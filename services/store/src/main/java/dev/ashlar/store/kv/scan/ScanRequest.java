@@ -17,6 +17,7 @@ import dev.ashlar.store.kv.row.Keys;
  * @param reverse whether the scan goes from the highest key down
  * @param keysOnly whether the values are left out
  * @param afterKey last key of the previous page: only keys after it, in the direction of the scan, are returned
+ * @param isOfRestore whether the scan passes while a restore has closed the keys
  */
 public record ScanRequest(
         String prefix,
@@ -25,7 +26,8 @@ public record ScanRequest(
         int limit,
         boolean reverse,
         boolean keysOnly,
-        Optional<String> afterKey) {
+        Optional<String> afterKey,
+        boolean isOfRestore) {
     public ScanRequest {
         if (limit < 1 || limit > Limits.SCAN_LIMIT_MAX) {
             throw new ApiException(
@@ -35,6 +37,18 @@ public record ScanRequest(
         bound("prefix", prefix);
         bound("from", from);
         bound("to", to);
+    }
+
+    /** The scan of a client. */
+    public ScanRequest(
+            String prefix,
+            String from,
+            String to,
+            int limit,
+            boolean reverse,
+            boolean keysOnly,
+            Optional<String> afterKey) {
+        this(prefix, from, to, limit, reverse, keysOnly, afterKey, false);
     }
 
     private static void bound(String name, String text) {
@@ -48,6 +62,6 @@ public record ScanRequest(
 
     /** Returns the same request for the page after a key. */
     public ScanRequest after(String key) {
-        return new ScanRequest(prefix, from, to, limit, reverse, keysOnly, Optional.of(key));
+        return new ScanRequest(prefix, from, to, limit, reverse, keysOnly, Optional.of(key), isOfRestore);
     }
 }

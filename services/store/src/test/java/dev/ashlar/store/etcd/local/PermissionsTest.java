@@ -189,14 +189,14 @@ class PermissionsTest {
         Permissions permissions = new Permissions(withoutTokens, HOSTS, false);
         Caller caller = caller("team-a", "", "");
         assertThat(permissions
-                        .loginByPassword(caller, "team-a", login("right"), Future::succeededFuture)
+                        .loginByPassword(caller.address(), "team-a", login("right"), Future::succeededFuture)
                         .succeeded())
                 .isTrue();
 
         Future<?> guess = Future.succeededFuture();
         for (int i = 0; i < GUESSES; i++) {
             guess = permissions.loginByPassword(
-                    caller, "team-a", login("guess" + i), () -> Future.failedFuture(EtcdError.AUTH_FAILED.exception()));
+                    caller.address(), "team-a", login("guess" + i), () -> Future.failedFuture(EtcdError.AUTH_FAILED.exception()));
             if (guess.cause().getMessage().equals(EtcdError.TOO_MANY_REQUESTS.text())) {
                 break;
             }
@@ -204,7 +204,7 @@ class PermissionsTest {
 
         assertThat(guess.cause()).hasMessage(EtcdError.TOO_MANY_REQUESTS.text());
         assertThat(permissions
-                        .loginByPassword(caller, "team-a", login("right"), Future::succeededFuture)
+                        .loginByPassword(caller.address(), "team-a", login("right"), Future::succeededFuture)
                         .succeeded())
                 .isTrue();
     }

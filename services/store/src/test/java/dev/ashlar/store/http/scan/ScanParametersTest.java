@@ -15,7 +15,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ScanParametersTest {
     @Test
     void anotherStoreReadsWhatThisOneWrote() {
-        ScanRequest request = new ScanRequest("a &+%/€", "from=1", "to", 17, true, true, Optional.of("a &+%/€ last"));
+        ScanRequest request =
+                new ScanRequest("a &+%/€", "from=1", "to", 17, true, true, Optional.of("a &+%/€ last"), true);
         assertThat(ScanParameters.parse(ScanParameters.format(request))).isEqualTo(request);
     }
 

@@ -8,7 +8,9 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -103,6 +105,66 @@ class OneKeyspaceTest {
                     0,
                     "restored 1 key");
         }
+    }
+
+    @Test
+    void defaultReturnsAlone() {
+        ends(ashlar("put", "app/typed", "1", "--content-type", "text/x-own"), 0, "");
+        put("default", "app/\377", "binary", 0);
+        put("default", "app/large", "v".repeat(5_000), 0);
+        JsonNode saved = range("default");
+        ends(ashlar("put", "session", "1", "--ttl", "1h"), 0, "");
+        http().send("PUT", "/v1/keyspaces/gone", "");
+        Path file = directory.resolve("default.backup");
+        ends(ashlar("backup", file), 0, "");
+        http().send("DELETE", "/v1/keyspaces/gone", "");
+
+        ends(ashlar("restore", file, "--only-keyspace", "default"), 3, "nothing was changed");
+        ends(ashlar("restore", file, "--only-keyspace", "gone", "--as", "default"), 3, "nothing was changed");
+        ends(ashlar("restore", file, "--only-keyspace", "default", "--as", "copy"), 3, "have a ttl: session");
+        assertThat(range("copy")).isEqualTo(saved);
+        assertThat(http().get("/v1/keyspaces/copy/kv").toString()).contains("text/x-own");
+
+        etcd("default", "kv/deleterange", Map.of("key", "AA==", "range_end", "AA=="));
+        ends(ashlar("restore", file, "--only-keyspace", "default", "--prefix", ""), 0, "restored 4 keys");
+        assertThat(http().get("/v1/kv").toString()).contains("text/x-own", "expires_in_ms");
+
+        long etag = http().get("/v1/kv").at("/items/0/revision").asLong();
+        etcd("default", "kv/deleterange", Map.of("key", "AA==", "range_end", "AA=="));
+        try (Stream<String> watch = http().lines("/v1/watch")) {
+            ends(ashlar("restore", file, "--only-keyspace", "default"), 0, "restored 3 keys");
+            assertThat(watch.limit(50).anyMatch("event: resync"::equals)).isTrue();
+        }
+        JsonNode keys = http().get("/v1/kv");
+        assertThat(keys.toString()).contains("text/x-own", "expires_in_ms");
+        assertThat(keys.at("/items/0/revision").asLong()).isGreaterThan(etag);
+        assertThat(http().get("/v1/history?key=app/large").path("items"))
+                .as("a row alone has restored the key")
+                .isEmpty();
+        assertThat(range("default")).containsAll(saved);
+        assertThat(http().get("/v1/keyspaces").toString()).doesNotContain("gone");
+    }
+
+    @Test
+    void aPrefixReturnsIntoAKeyspaceWithLogins() {
+        http().send("PUT", "/v1/keyspaces/locked", "");
+        put("locked", "a/1", "1", 0);
+        http().send("PUT", "/v1/keyspaces/locked/kv/a/typed", "1", "Content-Type", "text/x-own");
+        Path file = directory.resolve("locked.backup");
+        ends(ashlar("backup", file), 0, "");
+        etcd("locked", "kv/deleterange", Map.of("key", "AA==", "range_end", "AA=="));
+        List.of("root", "guest").forEach(user -> etcd("locked", "auth/user/add", Map.of("name", user, "password", "p:w")));
+        etcd("locked", "auth/user/grant", Map.of("user", "root", "role", "root"));
+        etcd("locked", "auth/enable", Map.of());
+        Function<String, Ran> restoreAs =
+                user -> ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/", "--user", user);
+
+        assertThat(ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/").output())
+                .contains("add --user");
+        assertThat(restoreAs.apply("root:wrong").output()).contains("is wrong");
+        assertThat(restoreAs.apply("guest:p:w").output()).contains("may not read and write");
+        ends(restoreAs.apply("root:p:w"), 0, "restored 2 keys", "without its content type: a/typed");
+        ends(restoreAs.apply("root:p:w"), 0, "2 already existed");
     }
 
     private static void fillTeamA() {

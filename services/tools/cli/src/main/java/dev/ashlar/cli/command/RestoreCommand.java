@@ -2,6 +2,7 @@ package dev.ashlar.cli.command;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,8 @@ import dev.ashlar.common.backup.BackupItem;
 public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
     private static final String RESUME = "What was restored stays; continue with --resume.";
+    /** A stalled write gets its timeout after 10 s, so the usual 15 s would leave no room for a retry. */
+    private static final long TIMEOUT_MS = 60_000;
 
     @Override
     public Syntax syntax() {
@@ -42,7 +45,7 @@ public final class RestoreCommand implements Command {
                         "A snapshot (etcdctl snapshot save) of a keyspace other than default needs no empty cluster:"
                                 + " only that keyspace must be new or deleted.",
                         "An interrupted restore keeps what it has written, and --resume writes the rest. For one key"
-                                + " or prefix see `ashlar export --from`.")
+                                + " or prefix see `ashlar export --from`. The default of --timeout is 60s here.")
                 .argument(
                         "FILE",
                         "A backup, or a snapshot of a keyspace; - is standard input. s3://BUCKET/KEY is an object in"
@@ -64,6 +67,11 @@ public final class RestoreCommand implements Command {
                         "--prefix",
                         "PREFIX",
                         "With --only-keyspace: create the missing keys with this prefix while the keyspace is in use.")
+                .option(
+                        "--user",
+                        "NAME[:PASSWORD]",
+                        "With --prefix: one of etcd's users, if the keyspace requires a login. Other users see the"
+                                + " arguments of a process, so give the password in ETCDCTL_PASSWORD.")
                 .examples(
                         "  ashlar restore ashlar-2026-01-31.backup",
                         "  ashlar restore --resume ashlar-2026-01-31.backup   after an interruption",
@@ -76,13 +84,19 @@ public final class RestoreCommand implements Command {
     public int run(Session session, Given given) throws InterruptedException {
         checkSelection(given);
         PrintStream err = session.terminal().err();
+        Optional<String> user = user(session, given);
+        long timeoutMs = session.timeoutMs(TIMEOUT_MS);
+        String sortDirectory = session.terminal().variable("ASHLAR_SORT_DIR", System.getProperty("java.io.tmpdir"));
         Restore.Options options = new Restore.Options(
-                given.has("--resume"), given.has("--separate-apis"), Duration.ofMillis(session.timeoutMs()));
+                given.has("--resume"),
+                given.has("--separate-apis"),
+                Duration.ofMillis(timeoutMs),
+                Optional.of(Path.of(sortDirectory)));
         try (BackupSource source = BackupSource.of(
                         given.text("FILE"), Optional.of(ONLY).filter(given::has).map(given::text), session.terminal());
-                ApiClient stores = session.busyStores()) {
+                ApiClient stores = session.busyStores(timeoutMs)) {
             if (given.has(ONLY)) {
-                return restoreKeyspace(session, given, stores, source);
+                return restoreKeyspace(session, given, stores, source, options, user);
             }
             Contents backup = source.contents();
             Restore restore = new Restore(stores, source.file(), backup, options, note -> err.println("note: " + note));
@@ -113,18 +127,35 @@ public final class RestoreCommand implements Command {
                     "--as and --prefix need " + ONLY + ", and --separate-apis does not go with it; nothing was sent");
         }
         for (String option : List.of(ONLY, "--as")) {
-            if (given.has(option)
-                    && (!BackupItem.isKeyspaceName(given.text(option))
-                            || given.text(option).equals(Contents.DEFAULT))) {
-                throw new CliException(
-                        ExitCode.USAGE,
-                        option + " needs the name of a keyspace other than default; nothing was sent."
-                                + " For keys of default, see `ashlar export --from`");
+            if (given.has(option) && !BackupItem.isKeyspaceName(given.text(option))) {
+                throw new CliException(ExitCode.USAGE, option + " needs the name of a keyspace; nothing was sent");
             }
         }
     }
 
-    private static int restoreKeyspace(Session session, Given given, ApiClient stores, BackupSource source)
+    /** {@code NAME:PASSWORD} of one of etcd's users. */
+    private static Optional<String> user(Session session, Given given) {
+        if (!given.has("--user")) {
+            return Optional.empty();
+        }
+        String user = given.text("--user");
+        String password = session.terminal().env().getOrDefault("ETCDCTL_PASSWORD", "");
+        if (!given.has("--prefix") || (!user.contains(":") && password.isEmpty())) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--user needs " + ONLY + ", --prefix, and a password after a colon or in ETCDCTL_PASSWORD;"
+                            + " nothing was sent");
+        }
+        return Optional.of(user.contains(":") ? user : user + ":" + password);
+    }
+
+    private static int restoreKeyspace(
+            Session session,
+            Given given,
+            ApiClient stores,
+            BackupSource source,
+            Restore.Options options,
+            Optional<String> user)
             throws InterruptedException {
         PrintStream err = session.terminal().err();
         KeyspaceRestore restore = new KeyspaceRestore(
@@ -138,8 +169,8 @@ public final class RestoreCommand implements Command {
         Restore.Result result = write(
                 err,
                 progress -> isOfPrefix
-                        ? restore.prefix(given.text("--prefix"), progress)
-                        : restore.whole(given.has("--resume"), progress));
+                        ? restore.prefix(given.text("--prefix"), user, progress)
+                        : restore.whole(options, progress));
         return report(session, result, isOfPrefix, "");
     }
 
