@@ -11,6 +11,7 @@ CYCLONEDX := org.cyclonedx:cyclonedx-maven-plugin:2.9.1
 # The modules that are shipped, with their libraries; no tests and no benchmarks.
 sbom: jdk
 	$(MVN) -q -Dquick $(CYCLONEDX):makeAggregateBom -pl $(SERVICES),services/tools/cli,services/lib/client -am \
+	  -Dbouncycastle.scope=compile \
 	  -DprojectType=application -DincludeProvidedScope=false -DoutputFormat=json -Dcyclonedx.skipAttach=true \
 	  -DoutputDirectory="$(CURDIR)/$(dir $(SBOM))" -DoutputName=$(basename $(notdir $(SBOM)))
 

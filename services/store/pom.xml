@@ -10,6 +10,11 @@
   <artifactId>ashlar-store</artifactId>
   <description>The store service: replicas in RocksDB, the HTTP API, forwarding to leaders.</description>
 
+  <properties>
+    <!-- A JVM runs without Bouncy Castle: Netty would load its whole provider during the first TLS connection. -->
+    <bouncycastle.scope>provided</bouncycastle.scope>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.ashlar</groupId>
@@ -71,6 +76,12 @@
       <groupId>org.graalvm.sdk</groupId>
       <artifactId>nativeimage</artifactId>
       <scope>provided</scope>
+    </dependency>
+    <!-- Only the arithmetic of KeyExchange. It is not installed as a security provider. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-jdk18on</artifactId>
+      <scope>${bouncycastle.scope}</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -140,4 +151,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>native</id>
+      <activation>
+        <property>
+          <name>quarkus.native.enabled</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <bouncycastle.scope>compile</bouncycastle.scope>
+      </properties>
+    </profile>
+  </profiles>
 </project>
