@@ -1,12 +1,12 @@
 package dev.ashlar.coordinator;
 
-import dev.ashlar.common.cluster.Readiness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.HeartbeatRequest;
+import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.StoreState;
 import dev.ashlar.coordinator.membership.Observations;
@@ -147,11 +147,28 @@ public final class Fixtures {
                 0,
                 7,
                 shard.membersIndex(),
-                shard.replicas().stream().map(ReplicaRecord::info).toList(), null, null);
+                shard.replicas().stream().map(ReplicaRecord::info).toList(),
+                null,
+                null);
     }
 
     /** A store with steady heartbeats that report no replicas. */
     public static StoreSeen heard(long incarnation, long sinceMs, long lastMs, String state) {
-        return new StoreSeen(incarnation, lastMs, sinceMs, StoreState.of(state), Map.of(), List.of(), List.of(), 0, 0, Readiness.UNTOLD, StoreSeen.ALWAYS, Map.of(), null, null, null);
+        return new StoreSeen(
+                incarnation,
+                lastMs,
+                sinceMs,
+                StoreState.of(state),
+                Map.of(),
+                List.of(),
+                List.of(),
+                0,
+                0,
+                Readiness.UNTOLD,
+                StoreSeen.ALWAYS,
+                Map.of(),
+                null,
+                null,
+                null);
     }
 }

@@ -11,7 +11,34 @@ public final class HeartbeatRequests {
     private HeartbeatRequests() {}
 
     /** A heartbeat without readiness, events, checks and load. */
-    public static HeartbeatRequest plain(String name, String diskId, long incarnation, String state, List<ReplicaReport> replicas, List<OrderResult> results, List<String> alarms, long dataBytes, long diskFreeBytes) {
-        return new HeartbeatRequest(name, diskId, incarnation, state, replicas, results, alarms, dataBytes, diskFreeBytes, "", List.of(), List.of(), 0, 0, null, 0, null, null);
+    public static HeartbeatRequest plain(
+            String name,
+            String diskId,
+            long incarnation,
+            String state,
+            List<ReplicaReport> replicas,
+            List<OrderResult> results,
+            List<String> alarms,
+            long dataBytes,
+            long diskFreeBytes) {
+        return new HeartbeatRequest(
+                name,
+                diskId,
+                incarnation,
+                state,
+                replicas,
+                results,
+                alarms,
+                dataBytes,
+                diskFreeBytes,
+                "",
+                List.of(),
+                List.of(),
+                0,
+                0,
+                null,
+                0,
+                null,
+                null);
     }
 }

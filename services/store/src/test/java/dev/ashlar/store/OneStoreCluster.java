@@ -91,7 +91,12 @@ public final class OneStoreCluster implements QuarkusTestResourceLifecycleManage
                 0,
                 0,
                 0,
-                List.of(), null, "", "", 0, 0);
+                List.of(),
+                null,
+                "",
+                "",
+                0,
+                0);
         answer(exchange, new RegisterResponse("11111111-1111-1111-1111-111111111111", 1, SHARDS, 100));
     }
 

@@ -1,9 +1,9 @@
 package dev.ashlar.coordinator.bootstrap;
 
-import dev.ashlar.common.cluster.Alarms;
-import java.util.function.Predicate;
 import java.util.List;
+import java.util.function.Predicate;
 
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.common.cluster.Phase;
 
@@ -28,7 +28,8 @@ public final class Rejoin {
     public static boolean mayExit(String name, Formation formation, int expect, List<Answer> answers) {
         return hasMajority(name, formation, expect, answers, other -> {
             List<String> alarms = other.process().alarms();
-            boolean exitsFirst = alarms.contains(Alarms.STATE_DAMAGED) && other.name().compareTo(name) < 0;
+            boolean exitsFirst =
+                    alarms.contains(Alarms.STATE_DAMAGED) && other.name().compareTo(name) < 0;
             return !exitsFirst && !alarms.contains(Alarms.DISK_FULL) && !alarms.contains(Alarms.DISK_SLOW);
         });
     }

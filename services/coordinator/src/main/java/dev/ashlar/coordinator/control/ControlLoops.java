@@ -1,10 +1,10 @@
 package dev.ashlar.coordinator.control;
 
-import dev.ashlar.common.StoreId;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
+import dev.ashlar.common.StoreId;
 import dev.ashlar.coordinator.membership.Liveness;
 import dev.ashlar.coordinator.membership.Observed;
 import dev.ashlar.coordinator.placement.Balance;

@@ -48,7 +48,8 @@ public record Observed(
 
     /** Empty observations, at the start of a leadership. */
     public static Observed nothing(long leadingSinceMs) {
-        return new Observed(leadingSinceMs, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        return new Observed(
+                leadingSinceMs, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
     }
 
     public Optional<StoreSeen> store(StoreId id) {

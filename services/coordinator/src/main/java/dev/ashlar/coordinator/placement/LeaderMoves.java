@@ -1,11 +1,11 @@
 package dev.ashlar.coordinator.placement;
 
-import dev.ashlar.common.StoreId;
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
+import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.ReplicaRole;

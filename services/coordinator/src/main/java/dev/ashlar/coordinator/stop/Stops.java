@@ -65,7 +65,8 @@ public final class Stops {
 
     /** The gate of a store: whether all its shards would serve without it. Records nothing. */
     public synchronized GateAnswer mayStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
-        return GateAnswer.of(StoreStop.blockers(Question.GATE, state, observed, stopping(state), store, ANY_TIME, nowMs));
+        return GateAnswer.of(
+                StoreStop.blockers(Question.GATE, state, observed, stopping(state), store, ANY_TIME, nowMs));
     }
 
     /** Answers the request of a store process to stop. After a permission, the store counts as stopping. */
@@ -79,7 +80,8 @@ public final class Stops {
                         ? List.of()
                         : quorum.blockers(
                                 store.id().toString(),
-                                slow -> StoreStop.blockers(question(slow), state, observed, stopping, store, ANY_TIME, nowMs),
+                                slow -> StoreStop.blockers(
+                                        question(slow), state, observed, stopping, store, ANY_TIME, nowMs),
                                 nowMs));
         if (answer.reasons().isEmpty()) {
             stores.put(store.id(), store.incarnation());

@@ -392,7 +392,11 @@ class CoordinatorAloneTest {
                 List.of(),
                 List.of(),
                 0,
-                logPosition, null, 0, null, null);
+                logPosition,
+                null,
+                0,
+                null,
+                null);
     }
 
     private static ReplicaReport report(int shard) {

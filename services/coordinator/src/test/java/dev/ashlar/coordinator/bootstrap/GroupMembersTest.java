@@ -96,7 +96,8 @@ class GroupMembersTest {
                 word.endsWith("!") ? "another" : CLUSTER,
                 List.of("a.0000000000000001"),
                 1,
-                word.endsWith("+") || word.endsWith("!") ? Long.parseLong(id.diskId(), 16) : 0, null);
+                word.endsWith("+") || word.endsWith("!") ? Long.parseLong(id.diskId(), 16) : 0,
+                null);
     }
 
     private static List<Member> members(String text) {

@@ -1,12 +1,12 @@
 package dev.ashlar.coordinator.control;
 
-import dev.ashlar.common.cluster.Readiness;
 import java.util.List;
 import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.Readiness;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.ShardFormat;
 import dev.ashlar.common.cluster.StoreState;
@@ -96,7 +96,22 @@ class FinalizeChecksTest {
     private static StoreSeen reporting(String role, String migration) {
         ReplicaReport replica =
                 new ReplicaReport(0, 1, role, 1, 1, 9, 9, 0, 9, 1, List.of(), new ShardFormat(3, migration), null);
-        return new StoreSeen(1, 0, 0, StoreState.UP, Map.of(0, replica), List.of(), List.of(), 0, 0, Readiness.UNTOLD, StoreSeen.ALWAYS, Map.of(), null, null, null);
+        return new StoreSeen(
+                1,
+                0,
+                0,
+                StoreState.UP,
+                Map.of(0, replica),
+                List.of(),
+                List.of(),
+                0,
+                0,
+                Readiness.UNTOLD,
+                StoreSeen.ALWAYS,
+                Map.of(),
+                null,
+                null,
+                null);
     }
 
     private ClusterCommand upgraded(String name) {

@@ -48,7 +48,8 @@ class NumberedViewTest {
     }
 
     private static ShardInfo shard(long revision) {
-        return new ShardInfo(0, 1, List.of(new ReplicaInfo("store-0.0000000000000000", 1, "voter")), 1, 1, 1, revision, null);
+        return new ShardInfo(
+                0, 1, List.of(new ReplicaInfo("store-0.0000000000000000", 1, "voter")), 1, 1, 1, revision, null);
     }
 
     private static StoreInfo store(String state, long lastSeenMsAgo) {
@@ -65,6 +66,11 @@ class NumberedViewTest {
                 1,
                 1,
                 0,
-                List.of(), null, "", "", 0, 0);
+                List.of(),
+                null,
+                "",
+                "",
+                0,
+                0);
     }
 }

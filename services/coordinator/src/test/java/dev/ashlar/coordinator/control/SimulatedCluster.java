@@ -1,11 +1,10 @@
 package dev.ashlar.coordinator.control;
 
-import java.util.Set;
-import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
@@ -15,6 +14,7 @@ import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.coordinator.Fixtures;
+import dev.ashlar.coordinator.HeartbeatRequests;
 import dev.ashlar.coordinator.membership.Fencing;
 import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.membership.Observed;
@@ -253,7 +253,9 @@ final class SimulatedCluster {
                     0,
                     copy.applied,
                     changing ? copy.applied + 1 : copy.membersIndex,
-                    members, null, null));
+                    members,
+                    null,
+                    null));
         });
         return HeartbeatRequests.plain(
                 store.name, store.id().diskId(), store.incarnation, "up", reports, List.of(), List.of(), 0, 0);

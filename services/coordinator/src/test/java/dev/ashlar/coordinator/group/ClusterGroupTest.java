@@ -1,9 +1,5 @@
 package dev.ashlar.coordinator.group;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -28,6 +24,10 @@ import dev.ashlar.raft.SnapshotFiles;
 import dev.ashlar.raft.engine.MicroRaftHost;
 import dev.ashlar.raft.state.StateDamagedException;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 @Timeout(120)
 class ClusterGroupTest {
     private static final Member SELF = new Member("a.0000000000000001", 1);
@@ -49,13 +49,16 @@ class ClusterGroupTest {
     void damageFoundWhileRunningRaisesTheAlarmAndFailsTheNextStart() throws IOException {
         try (ClusterGroup group = start()) {
             await().forever().until(group::leads);
-            group.propose(new ClusterCommand.Initialize("cluster", 1, new Settings(1, 3, 3), 1)).join();
+            group.propose(new ClusterCommand.Initialize("cluster", 1, new Settings(1, 3, 3), 1))
+                    .join();
             assertThat(group.alarms()).doesNotContain(Alarms.STATE_DAMAGED);
 
             damageASnapshotAndVerifyIt();
 
             assertThat(group.alarms()).contains(Alarms.STATE_DAMAGED);
-            assertThat(group.fault()).as("a fault would end the process without a majority").isEmpty();
+            assertThat(group.fault())
+                    .as("a fault would end the process without a majority")
+                    .isEmpty();
         }
         assertThatThrownBy(this::start).isInstanceOf(StateDamagedException.class);
     }
@@ -63,7 +66,10 @@ class ClusterGroupTest {
     /** A snapshot shares its table files with the live state. */
     private void damageASnapshotAndVerifyIt() throws IOException {
         try (SnapshotFiles files = replica.checkpoint()) {
-            String table = files.names().stream().filter(name -> name.endsWith(".sst")).findFirst().orElseThrow();
+            String table = files.names().stream()
+                    .filter(name -> name.endsWith(".sst"))
+                    .findFirst()
+                    .orElseThrow();
             byte[] bytes = Files.readAllBytes(files.directory().resolve(table));
             bytes[10] ^= 0x20;
             Files.write(files.directory().resolve(table), bytes);
@@ -75,7 +81,22 @@ class ClusterGroupTest {
     private ClusterGroup start() throws IOException {
         RaftHost host = MicroRaftHost.open(
                 vertx,
-                new HostOptions("cluster", SELF.nodeId(), 1, data, "127.0.0.1", 0, _ -> "", 250, 1_500, 4 << 20, 4 << 20, 0, PeerSecurity.NONE, false, false));
+                new HostOptions(
+                        "cluster",
+                        SELF.nodeId(),
+                        1,
+                        data,
+                        "127.0.0.1",
+                        0,
+                        _ -> "",
+                        250,
+                        1_500,
+                        4 << 20,
+                        4 << 20,
+                        0,
+                        PeerSecurity.NONE,
+                        false,
+                        false));
         RaftHost recording = (RaftHost) Proxy.newProxyInstance(
                 RaftHost.class.getClassLoader(), new Class<?>[] {RaftHost.class}, (_, method, arguments) -> {
                     Object result = method.invoke(host, arguments);

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.http;
 
-import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.Collections;
 import java.util.List;
 
@@ -14,6 +13,7 @@ import dev.ashlar.common.cluster.OrderResult;
 import dev.ashlar.common.cluster.RegisterRequest;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.coordinator.HeartbeatRequests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

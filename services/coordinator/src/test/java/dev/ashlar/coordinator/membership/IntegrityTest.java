@@ -156,6 +156,11 @@ class IntegrityTest {
                 beat.readiness(),
                 beat.notices(),
                 checks,
-                beat.view(), 0, null, 0, null, null);
+                beat.view(),
+                0,
+                null,
+                0,
+                null,
+                null);
     }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.membership;
 
-import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.List;
 import java.util.Map;
 
@@ -11,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.coordinator.Fixtures;
+import dev.ashlar.coordinator.HeartbeatRequests;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
@@ -66,7 +66,8 @@ class MembershipTablesTest {
         }
         Map<dev.ashlar.common.StoreId, StoreSeen> seen =
                 heardMsAgo < 0 ? Map.of() : Map.of(id("a"), heard(1, NOW - 50_000, NOW - heardMsAgo, "up"));
-        Observed observed = new Observed(NOW - leadingMs, seen, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        Observed observed = new Observed(
+                NOW - leadingMs, seen, Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
         List<ClusterCommand> commands = Liveness.decide(state, observed, NOW, 1);
         if (decided.isEmpty()) {
             assertThat(commands).isEmpty();
@@ -254,7 +255,11 @@ class MembershipTablesTest {
                 List.of(),
                 List.of(),
                 0,
-                logPosition, null, 0, null, null);
+                logPosition,
+                null,
+                0,
+                null,
+                null);
     }
 
     @Test

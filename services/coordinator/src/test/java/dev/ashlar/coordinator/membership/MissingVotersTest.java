@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.membership;
 
-import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
@@ -12,6 +11,7 @@ import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.coordinator.Fixtures;
+import dev.ashlar.coordinator.HeartbeatRequests;
 import dev.ashlar.coordinator.placement.Repair;
 import dev.ashlar.coordinator.placement.StoreOrders;
 import dev.ashlar.coordinator.state.ClusterCommand;
@@ -104,7 +104,12 @@ class MissingVotersTest {
                         List.of(),
                         // Replica 9 was never assigned: a map that is older than the disk does not know it.
                         List.of(new ReplicaCheck(0, 3, 0, 0, "", ""), new ReplicaCheck(0, 9, 0, 0, "", "")),
-                        0, 0, null, 0, null, null),
+                        0,
+                        0,
+                        null,
+                        0,
+                        null,
+                        null),
                 1_000);
         return StoreOrders.ordersFor(id("c"), state, observations.snapshot(), 1_000);
     }

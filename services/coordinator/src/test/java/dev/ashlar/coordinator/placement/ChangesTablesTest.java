@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.placement;
 
-import dev.ashlar.coordinator.HeartbeatRequests;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +17,7 @@ import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
+import dev.ashlar.coordinator.HeartbeatRequests;
 import dev.ashlar.coordinator.membership.MembersSeen;
 import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.membership.Observed;
@@ -156,7 +156,9 @@ class ChangesTablesTest {
                 observed.members(),
                 observed.changesSinceMs(),
                 observed.transferNotBeforeMs(),
-                observed.changeNotBeforeMs(), Map.of(), Map.of());
+                observed.changeNotBeforeMs(),
+                Map.of(),
+                Map.of());
         List<ReplicaRecord> after = new ArrayList<>();
         for (String store : then.split(" ")) {
             // The new voter is as healthy as the leader.
@@ -248,7 +250,10 @@ class ChangesTablesTest {
                         0,
                         seen.readiness(),
                         seen.readySinceMs(),
-                        Map.of("no_room_for_snapshot:0", NOW), null, null, null));
+                        Map.of("no_room_for_snapshot:0", NOW),
+                        null,
+                        null,
+                        null));
         return new Observed(
                 0,
                 stores,
@@ -256,7 +261,9 @@ class ChangesTablesTest {
                 all.members(),
                 all.changesSinceMs(),
                 all.transferNotBeforeMs(),
-                all.changeNotBeforeMs(), Map.of(), Map.of());
+                all.changeNotBeforeMs(),
+                Map.of(),
+                Map.of());
     }
 
     @Test
@@ -307,7 +314,9 @@ class ChangesTablesTest {
                 Map.of(0, new MembersSeen(0, members)),
                 seen.changesSinceMs(),
                 Map.of(),
-                Map.of(), Map.of(), Map.of());
+                Map.of(),
+                Map.of(),
+                Map.of());
         assertThat(StoreOrders.ordersFor(id("a"), removing, observed, NOW)).isEmpty();
         assertThat(StoreOrders.ordersFor(id("d"), removing, observed, NOW))
                 .as("it is not to be created either")
@@ -410,7 +419,9 @@ class ChangesTablesTest {
                 Map.of(0, members),
                 all.changesSinceMs(),
                 all.transferNotBeforeMs(),
-                all.changeNotBeforeMs(), Map.of(), Map.of());
+                all.changeNotBeforeMs(),
+                Map.of(),
+                Map.of());
     }
 
     private static List<ReplicaInfo> infos(ShardRecord shard) {

@@ -144,7 +144,8 @@ class PlacementTablesTest {
             String alarm = name.startsWith("~") ? "disk_slow" : "disk_full";
             stores.computeIfPresent(id(name.replace("~", "")), (id, seen) -> withAlarm(seen, alarm));
         }
-        Observed observed = new Observed(0, stores, base.leaders(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+        Observed observed =
+                new Observed(0, stores, base.leaders(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
         assertThat(LeaderSpread.decide(state, observed, NOW, 1).stream()
                         .map(ClusterCommand.SetPreferredLeader.class::cast)
                         .map(c -> c.shard() + " to "
@@ -173,7 +174,10 @@ class PlacementTablesTest {
                 0,
                 seen.readiness(),
                 seen.readySinceMs(),
-                Map.of(alarm, seen.lastMs()), null, null, null);
+                Map.of(alarm, seen.lastMs()),
+                null,
+                null,
+                null);
     }
 
     /** Regression: leadership was moved to a store that was stopping, and the shard took no writes for 1.25 s. */
@@ -209,15 +213,21 @@ class PlacementTablesTest {
                         0,
                         word.equals("starting") ? Readiness.STARTING : Readiness.READY,
                         seen.readySinceMs(),
-                        word.startsWith("disk") ? Map.of(word, NOW) : Map.of(), null, null, null));
+                        word.startsWith("disk") ? Map.of(word, NOW) : Map.of(),
+                        null,
+                        null,
+                        null));
         var leaders = new HashMap<>(base.leaders());
         leaders.computeIfPresent(
                 0,
                 (shard, seen) -> new dev.ashlar.coordinator.membership.LeaderSeen(
                         seen.replica(), seen.term(), seen.sinceMs(), seen.heardMs(), leaderCommit, 0, seen.data()));
         Map<Integer, Long> notBefore = backoffS == 0 ? Map.of() : Map.of(0, NOW + backoffS * 1_000L);
-        Observed observed = new Observed(0, stores, leaders, Map.of(), Map.of(), notBefore, Map.of(), Map.of(), Map.of());
-        assertThat(LeaderMoves.decide(state, observed, Set.of(), NOW, 1)).as(name).hasSize(moves ? 1 : 0);
+        Observed observed =
+                new Observed(0, stores, leaders, Map.of(), Map.of(), notBefore, Map.of(), Map.of(), Map.of());
+        assertThat(LeaderMoves.decide(state, observed, Set.of(), NOW, 1))
+                .as(name)
+                .hasSize(moves ? 1 : 0);
 
         // The conditions for the start must hold whenever the order is given: the store may have announced its stop
         // since.
@@ -237,7 +247,8 @@ class PlacementTablesTest {
         ClusterState state = after(
                 placed(withStores(1, 3, "a", "b", "c"), "b a c"),
                 new ClusterCommand.StartTransfer("transfer_leader", 0, 1, 5, "ordered", "test", 1));
-        assertThat(LeaderMoves.decide(state, steady(state, "a"), Set.of(), NOW, 1)).isEmpty();
+        assertThat(LeaderMoves.decide(state, steady(state, "a"), Set.of(), NOW, 1))
+                .isEmpty();
         assertThat(LeaderMoves.decide(state, steady(state, "b"), Set.of(), NOW, 1))
                 .singleElement()
                 .matches(c -> ((ClusterCommand.EndChange) c).ok());

@@ -97,7 +97,12 @@ class ShardFactsTest {
                         "",
                         List.of(),
                         checks,
-                        0, 0, null, 0, null, null);
+                        0,
+                        0,
+                        null,
+                        0,
+                        null,
+                        null);
                 observations.onHeartbeat(state, store.id(), beat, at);
             }
         }

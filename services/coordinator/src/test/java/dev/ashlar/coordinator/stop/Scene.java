@@ -122,7 +122,12 @@ final class Scene {
                 readiness.getOrDefault(name, "ready"),
                 List.of(),
                 damaged.contains(name) ? List.of(damage(store)) : List.of(),
-                0, 0, null, 0, null, null);
+                0,
+                0,
+                null,
+                0,
+                null,
+                null);
     }
 
     private ReplicaCheck damage(StoreId store) {

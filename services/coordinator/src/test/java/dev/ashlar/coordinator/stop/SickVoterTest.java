@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.stop;
 
-import dev.ashlar.coordinator.Fixtures;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +13,7 @@ import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.MemberProgress;
+import dev.ashlar.coordinator.Fixtures;
 import dev.ashlar.coordinator.journal.Journal;
 import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.coordinator.placement.LeaderMoves;
@@ -197,12 +197,23 @@ class SickVoterTest {
 
         scene.alarms.clear();
         assertThat(scene.stop("b")).isEmpty();
-        assertThat(scene.confirmAfter(0, "b")).as("each permission needs new heartbeats").isNotEmpty();
+        assertThat(scene.confirmAfter(0, "b"))
+                .as("each permission needs new heartbeats")
+                .isNotEmpty();
         assertThat(scene.confirmAfter(1_000, "b")).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ok ok ok", "ok hung ok", "ok slow slow", "ok full full", "down ok down", "ok ok", "ok ok ok ok down"})
+    @ValueSource(
+            strings = {
+                "ok ok ok",
+                "ok hung ok",
+                "ok slow slow",
+                "ok full full",
+                "down ok down",
+                "ok ok",
+                "ok ok ok ok down"
+            })
     void aPermissionIsConfirmedIfNothingHasChanged(String faults) {
         Scene scene = scene(faults);
         assertThat(keepAsking(scene, "b")).isEmpty();

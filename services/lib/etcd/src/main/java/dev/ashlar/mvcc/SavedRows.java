@@ -1,6 +1,5 @@
 package dev.ashlar.mvcc;
 
-import dev.ashlar.etcd.proto.KeyVersion;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.etcd.proto.AuthRow;
+import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.SavedKey;
 import dev.ashlar.etcd.proto.SavedLease;

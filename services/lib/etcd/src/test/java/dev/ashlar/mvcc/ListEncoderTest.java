@@ -71,7 +71,10 @@ class ListEncoderTest {
 
         table.put(
                 SECOND_ROW,
-                KeyChange.parseFrom(row).toBuilder().setPreviousChange(1).build().toByteArray());
+                KeyChange.parseFrom(row).toBuilder()
+                        .setPreviousChange(1)
+                        .build()
+                        .toByteArray());
 
         assertThat(list(limit)).isEqualTo(before);
         assertThat(before.getKvsCount()).isEqualTo(limit);

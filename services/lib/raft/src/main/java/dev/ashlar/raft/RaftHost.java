@@ -1,10 +1,10 @@
 package dev.ashlar.raft;
 
-import java.util.function.IntConsumer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 /** Host of all Raft groups of one process, which share one engine on one event loop, one log and one transport. */

@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.backup.job.RecoverArguments;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.DirectoryStream;
@@ -18,6 +17,7 @@ import dev.ashlar.backup.archive.Times;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.job.JobCommand;
+import dev.ashlar.backup.job.RecoverArguments;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.backup.s3.S3Location;
 

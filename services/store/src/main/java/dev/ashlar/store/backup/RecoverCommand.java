@@ -1,6 +1,5 @@
 package dev.ashlar.store.backup;
 
-import dev.ashlar.backup.job.RecoverArguments;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -14,6 +13,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 import dev.ashlar.backup.archive.ArchiveException;
+import dev.ashlar.backup.job.RecoverArguments;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-
 import dev.ashlar.backup.file.EtcdRow;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.ExcludedKeyspaces;

@@ -76,7 +76,10 @@ public class ShardSections {
         this.access = access;
         this.http = access.client(
                 vertx,
-                new HttpClientOptions().setConnectTimeout(CONNECT_TIMEOUT_MS).setKeepAlive(false).setMaxChunkSize(RemoteSection.CHUNK_BYTES_MAX));
+                new HttpClientOptions()
+                        .setConnectTimeout(CONNECT_TIMEOUT_MS)
+                        .setKeepAlive(false)
+                        .setMaxChunkSize(RemoteSection.CHUNK_BYTES_MAX));
     }
 
     /** Writes the section of a shard into a backup. */

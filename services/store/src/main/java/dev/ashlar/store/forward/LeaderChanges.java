@@ -2,11 +2,11 @@ package dev.ashlar.store.forward;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 
 import dev.ashlar.store.replica.Replicas;
 

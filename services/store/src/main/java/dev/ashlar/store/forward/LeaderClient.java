@@ -43,7 +43,12 @@ public class LeaderClient {
     private final ThreadLocal<ConnectionShares> connections = ThreadLocal.withInitial(ConnectionShares::new);
 
     @Inject
-    LeaderClient(Vertx vertx, Forwarder forwarder, LeaderChanges changes, RequestDeadlines deadlines, MeterRegistry registry) {
+    LeaderClient(
+            Vertx vertx,
+            Forwarder forwarder,
+            LeaderChanges changes,
+            RequestDeadlines deadlines,
+            MeterRegistry registry) {
         this(vertx, forwarder, changes, deadlines, registry, System::nanoTime);
     }
 

@@ -2,7 +2,6 @@ package dev.ashlar.store.forward;
 
 import java.util.function.LongSupplier;
 
-
 import dev.ashlar.common.error.ApiException;
 
 /**

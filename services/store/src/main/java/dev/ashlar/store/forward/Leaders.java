@@ -62,7 +62,10 @@ public class Leaders {
     /** Whether the local replica of a shard follows a leader whose heartbeat is overdue. */
     boolean isSilent(int shard) {
         Replica local = replicas.of(shard);
-        return local != null && !local.stopped() && local.group().isLeaderSilent() && !local.leaderNode().isEmpty();
+        return local != null
+                && !local.stopped()
+                && local.group().isLeaderSilent()
+                && !local.leaderNode().isEmpty();
     }
 
     /** Name of the store at an API address; the address itself while the map does not have it. */

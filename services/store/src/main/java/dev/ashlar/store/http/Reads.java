@@ -1,6 +1,5 @@
 package dev.ashlar.store.http;
 
-import dev.ashlar.store.config.StoreConfig;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +20,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.raft.Scope;
 import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.LeaderClient;

@@ -1,7 +1,5 @@
 package dev.ashlar.store.kv;
 
-import dev.ashlar.store.kv.row.TableSource;
-import dev.ashlar.mvcc.Table;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +15,7 @@ import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.mvcc.Table;
 import dev.ashlar.raft.state.Hash64;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.raft.state.StateView;
@@ -29,6 +28,7 @@ import dev.ashlar.store.kv.row.KvChecksum;
 import dev.ashlar.store.kv.row.NameRange;
 import dev.ashlar.store.kv.row.Rows;
 import dev.ashlar.store.kv.row.StoredKey;
+import dev.ashlar.store.kv.row.TableSource;
 
 /**
  * View of a whole shard at one moment, which is read in parts while the shard goes on. Only one platform thread at a
@@ -172,24 +172,22 @@ public final class KvView implements AutoCloseable {
         Optional<TableSource> table = keyTable(number);
         boolean hasCopies = table.isEmpty() && number == Keyspaces.DEFAULT && keyspace.isJoined();
         KeySource keys = keys();
-        return values.all(
-                keyspace.saved(last),
-                unread -> {
-                    SavedRow row = unread.content().read();
-                    KeyValue kv = row.getKey().getKv();
-                    if (!row.hasKey() || kv.getValue().size() > Limits.VALUE_BYTES_MAX) {
-                        return new Saved(row, Optional.empty(), false);
-                    }
-                    byte[] name = kv.getKey().toByteArray();
-                    if (table.isEmpty()) {
-                        return new Saved(
-                                row,
-                                Optional.empty(),
-                                hasCopies && keys.get(name).filter(KvView::hasTtl).isPresent());
-                    }
-                    StoredKey key = table.get().stored(name, unread.version().orElseThrow(), kv.getValue()::toByteArray);
-                    return new Saved(row, item(key), hasTtl(key));
-                });
+        return values.all(keyspace.saved(last), unread -> {
+            SavedRow row = unread.content().read();
+            KeyValue kv = row.getKey().getKv();
+            if (!row.hasKey() || kv.getValue().size() > Limits.VALUE_BYTES_MAX) {
+                return new Saved(row, Optional.empty(), false);
+            }
+            byte[] name = kv.getKey().toByteArray();
+            if (table.isEmpty()) {
+                return new Saved(
+                        row,
+                        Optional.empty(),
+                        hasCopies && keys.get(name).filter(KvView::hasTtl).isPresent());
+            }
+            StoredKey key = table.get().stored(name, unread.version().orElseThrow(), kv.getValue()::toByteArray);
+            return new Saved(row, item(key), hasTtl(key));
+        });
     }
 
     private static boolean hasTtl(StoredKey key) {

@@ -1,12 +1,12 @@
 package dev.ashlar.store.kv;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,7 +60,8 @@ final class ParallelReads implements AutoCloseable {
     private ExecutorService pool() {
         if (pool == null) {
             pool = Executors.newFixedThreadPool(
-                    THREADS, Thread.ofPlatform().daemon().name("value-reads-", 0).factory());
+                    THREADS,
+                    Thread.ofPlatform().daemon().name("value-reads-", 0).factory());
         }
         return pool;
     }

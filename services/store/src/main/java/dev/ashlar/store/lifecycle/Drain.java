@@ -54,7 +54,9 @@ public class Drain {
                 return true;
             }
             if (System.nanoTime() - endNanos >= 0) {
-                LOG.warnf("still leading %d shards after %d ms; each elects a new leader if this store exits", led.size(), timeoutMs);
+                LOG.warnf(
+                        "still leading %d shards after %d ms; each elects a new leader if this store exits",
+                        led.size(), timeoutMs);
                 return false;
             }
             for (Replica replica : led) {

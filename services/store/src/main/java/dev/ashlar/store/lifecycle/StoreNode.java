@@ -272,7 +272,7 @@ public class StoreNode {
                                 .orElse(PeerSecurity.NONE)
                                 .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format())),
                         config.logReserve(),
- config.fastFailover()),
+                        config.fastFailover()),
                 response.logPosition(),
                 response.soleVoters());
         replicas.onSync(syncs::record);

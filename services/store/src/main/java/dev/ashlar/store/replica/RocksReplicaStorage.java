@@ -2,7 +2,6 @@ package dev.ashlar.store.replica;
 
 import java.io.IOException;
 import java.nio.file.Path;
-
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 

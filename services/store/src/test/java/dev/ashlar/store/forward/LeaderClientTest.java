@@ -187,7 +187,8 @@ class LeaderClientTest {
         assertThat(store.openDeadlines()).isZero();
         store.pass(PAUSE_MS);
         assertThat(sent).allMatch(message -> message.address().equals("b:1"));
-        assertThat(sent.stream().flatMap(message -> message.requests().stream())).hasSize(3 * Batcher.FULL_REQUESTS);
+        assertThat(sent.stream().flatMap(message -> message.requests().stream()))
+                .hasSize(3 * Batcher.FULL_REQUESTS);
     }
 
     @Test

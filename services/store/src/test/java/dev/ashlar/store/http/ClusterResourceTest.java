@@ -24,6 +24,7 @@ class ClusterResourceTest {
     }
 
     private static StoreInfo store(String name, String state, String... alarms) {
-        return new StoreInfo(name, "00aa", "", state, 1, "", "", "", 0, 0, 0, 0, Arrays.asList(alarms), null, "", "", 0, 0);
+        return new StoreInfo(
+                name, "00aa", "", state, 1, "", "", "", 0, 0, 0, 0, Arrays.asList(alarms), null, "", "", 0, 0);
     }
 }

@@ -144,7 +144,9 @@ class EncodedListTest {
 
     private static void put(KvFixture kv, String letter) throws IOException {
         kv.etcd(KeyspaceCommand.newBuilder()
-                .setPut(PutRequest.newBuilder().setKey(key(0)).setValue(ByteString.copyFromUtf8(letter.repeat(2_048)))));
+                .setPut(PutRequest.newBuilder()
+                        .setKey(key(0))
+                        .setValue(ByteString.copyFromUtf8(letter.repeat(2_048)))));
     }
 
     /**
@@ -160,7 +162,8 @@ class EncodedListTest {
         kv.etcd(KeyspaceCommand.newBuilder()
                 .setRestoration(Restoration.newBuilder()
                         .setBackup(letter)
-                        .addRows(SavedRow.newBuilder().setKey(SavedKey.newBuilder().setKv(saved)))
+                        .addRows(SavedRow.newBuilder()
+                                .setKey(SavedKey.newBuilder().setKv(saved)))
                         .addRows(SavedRow.newBuilder().setRevision(10))));
     }
 

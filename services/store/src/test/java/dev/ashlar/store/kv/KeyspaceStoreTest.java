@@ -251,8 +251,7 @@ class KeyspaceStoreTest {
     void aRestoreClosesTheKeyspaceAndBringsContentTypesBack() throws IOException {
         apply(team, new KvCommand.Put("a", new byte[1], "text/x-own", Precondition.NONE, 0));
         List<SavedRow> keys = kv.saved(team.number(), Optional.empty());
-        List<SavedRow> end =
-                kv.saved(team.number(), Optional.of(keys.getLast()));
+        List<SavedRow> end = kv.saved(team.number(), Optional.of(keys.getLast()));
         KeyspaceRef copy = create("copy", 0);
         Optional<String> once = Optional.of("once");
 

@@ -1,6 +1,5 @@
 package dev.ashlar.store.kv;
 
-import dev.ashlar.etcd.proto.SavedRow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import com.google.protobuf.ByteString;
 import dev.ashlar.etcd.proto.Joining;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Migration;
+import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.mvcc.Applied;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;

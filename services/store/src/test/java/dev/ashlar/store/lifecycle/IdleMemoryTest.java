@@ -1,8 +1,8 @@
 package dev.ashlar.store.lifecycle;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class IdleMemoryTest {
     private static final long LIVE_MIB = 10;

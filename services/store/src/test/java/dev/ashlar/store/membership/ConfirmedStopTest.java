@@ -1,7 +1,5 @@
 package dev.ashlar.store.membership;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -11,6 +9,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.common.cluster.GateAnswer;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 class ConfirmedStopTest {
     /** Each step takes two seconds. */

@@ -1,6 +1,5 @@
 package dev.ashlar.store.replica;
 
-import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.raft.HostOptions;
+import dev.ashlar.raft.PeerSecurity;
 import dev.ashlar.raft.RaftHost;
 import dev.ashlar.raft.ReplicatedGroup;
 import dev.ashlar.raft.StateMachine;
@@ -99,7 +99,22 @@ class ReplicasOnAFullDiskTest {
     private void start() throws IOException {
         replicas.start(
                 new Storage(),
-                new HostOptions("cluster", "store-0.disk", 1, data, "127.0.0.1", 0, _ -> "", 100, 1_000, 1, 1, 1, PeerSecurity.NONE, false, true));
+                new HostOptions(
+                        "cluster",
+                        "store-0.disk",
+                        1,
+                        data,
+                        "127.0.0.1",
+                        0,
+                        _ -> "",
+                        100,
+                        1_000,
+                        1,
+                        1,
+                        1,
+                        PeerSecurity.NONE,
+                        false,
+                        true));
     }
 
     private static <T> T untouched(Class<T> type) {

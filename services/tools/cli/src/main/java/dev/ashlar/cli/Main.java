@@ -3,12 +3,12 @@ package dev.ashlar.cli;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Parser;
 import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.common.syntax.Usage;
 import dev.ashlar.common.syntax.UsageException;
-import dev.ashlar.client.error.AshlarException;
 
 /** The `ashlar` command. Also callable in-process by {@link #run}, which never ends the JVM. */
 public final class Main {

@@ -14,8 +14,6 @@ import dev.ashlar.cli.context.Context;
 import dev.ashlar.cli.context.Contexts;
 import dev.ashlar.cli.output.ClusterJson;
 import dev.ashlar.cli.output.OutputFormat;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
@@ -27,6 +25,8 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Tls;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** One run of the command line: the options that every command has, and how a command reaches the cluster. */
 public final class Session {

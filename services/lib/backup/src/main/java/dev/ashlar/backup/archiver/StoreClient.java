@@ -1,15 +1,10 @@
 package dev.ashlar.backup.archiver;
 
-import dev.ashlar.client.route.LeaderMap;
-import dev.ashlar.client.http.Failures;
-import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.ApiClient;
-import java.util.stream.Stream;
-import java.net.http.HttpResponse;
-import java.io.InterruptedIOException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.URI;
+import java.net.http.HttpResponse;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,12 +17,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import dev.ashlar.backup.archive.Cut;
 import dev.ashlar.backup.archive.EntryRun;
 import dev.ashlar.backup.archive.Mark;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.Failures;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.route.LeaderMap;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ArchiveWarning;
 
@@ -93,8 +93,8 @@ final class StoreClient implements Source {
         List<URI> stores = map.urls(connection);
         Map<Integer, List<URI>> found = new HashMap<>();
         map.voters(view)
-                .forEach((shard, voters) ->
-                        found.put(shard, voters.stream().map(stores::get).distinct().toList()));
+                .forEach((shard, voters) -> found.put(
+                        shard, voters.stream().map(stores::get).distinct().toList()));
         int shards = map.leaderOfShard().size();
         String id = view.path("cluster_id").asText();
         if (shards == 0 || !id.matches("[\\w-]{1,64}")) {
@@ -224,8 +224,7 @@ final class StoreClient implements Source {
 
     private static boolean isDenied(IOException failure) {
         return failure instanceof Refusal refusal
-                ? refusal.status == 401
-                        || refusal.status == 403
+                ? refusal.status == 401 || refusal.status == 403
                 : Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                         .anyMatch(CertificateException.class::isInstance);
     }

@@ -1,8 +1,8 @@
 package dev.ashlar.backup.file;
 
-import java.io.FilterOutputStream;
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -64,11 +64,8 @@ public final class Download {
     public static Contents toPart(Path part, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
             throws IOException, InterruptedException {
         try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
-            Contents contents = to(
-                    new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES),
-                    stores,
-                    excluded,
-                    progress);
+            Contents contents =
+                    to(new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES), stores, excluded, progress);
             channel.force(true);
             return contents;
         }

@@ -1,18 +1,18 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.backup.s3.S3Location;
-import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.syntax.UsageException;
-import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.common.syntax.Parser;
-import dev.ashlar.common.syntax.Given;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.backup.s3.S3Location;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Parser;
+import dev.ashlar.common.syntax.Syntax;
+import dev.ashlar.common.syntax.UsageException;
 
 /**
  * The arguments of {@code recover}, for the command line and for the store's program that it runs. Arguments that
@@ -92,7 +92,9 @@ public record RecoverArguments(
     public List<String> words() {
         List<String> words = new ArrayList<>();
         for (String source : sources) {
-            words.addAll(List.of("--from", isOfArchive() ? source : Path.of(source).toAbsolutePath().toString()));
+            words.addAll(List.of(
+                    "--from",
+                    isOfArchive() ? source : Path.of(source).toAbsolutePath().toString()));
         }
         if (lists) {
             words.add("--list");

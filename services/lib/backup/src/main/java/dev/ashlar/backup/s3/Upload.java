@@ -126,7 +126,8 @@ public final class Upload extends OutputStream {
             throw Bucket.failure(
                     number == 1
                             ? address
-                            : address + ", part " + number + " of " + (part.length >> 20) + " MiB (see " + PartSizes.VARIABLE + ")",
+                            : address + ", part " + number + " of " + (part.length >> 20) + " MiB (see "
+                                    + PartSizes.VARIABLE + ")",
                     failed);
         }
         filled = 0;

@@ -391,8 +391,8 @@ class RestoreTest {
         useKeyTable();
         cluster.keys.putAll(Map.of("a", "on the first page", "config", "changed"));
 
-        Restore.Result result = restore(
-                backup(item("b", "1"), keyRow("b", "1", 0), SHARED[0], SHARED[1], revisionRow(2)), RESUME);
+        Restore.Result result =
+                restore(backup(item("b", "1"), keyRow("b", "1", 0), SHARED[0], SHARED[1], revisionRow(2)), RESUME);
 
         assertThat(result.conflicts()).singleElement().asString().contains("the key config");
         assertThat(cluster.forms).containsOnlyKeys("config");

@@ -1,10 +1,10 @@
 package dev.ashlar.client.http;
 
-import java.time.Duration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 

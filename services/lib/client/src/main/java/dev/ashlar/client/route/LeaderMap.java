@@ -123,7 +123,8 @@ public record LeaderMap(List<InetSocketAddress> stores, List<String> names, List
         String id = replica.path("store").asText();
         for (JsonValue store : view.path("stores")) {
             if (!store.has("disk_id")
-                    || id.equals(store.path("name").asText() + "." + store.path("disk_id").asText())) {
+                    || id.equals(store.path("name").asText() + "."
+                            + store.path("disk_id").asText())) {
                 return false;
             }
         }

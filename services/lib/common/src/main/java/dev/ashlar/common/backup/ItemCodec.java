@@ -1,9 +1,9 @@
 package dev.ashlar.common.backup;
 
-import java.nio.ByteBuffer;
-import java.nio.BufferUnderflowException;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;

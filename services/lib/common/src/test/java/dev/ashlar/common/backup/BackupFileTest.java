@@ -222,7 +222,8 @@ class BackupFileTest {
             List<BackupItem> first = new ArrayList<>();
             List<BackupItem> second = new ArrayList<>();
 
-            assertThat(reread(file, second).shards()).isEqualTo(readAll(file, first).shards());
+            assertThat(reread(file, second).shards())
+                    .isEqualTo(readAll(file, first).shards());
             assertThat(second)
                     .usingRecursiveComparison()
                     .withEqualsForType(Arrays::equals, byte[].class)

@@ -62,9 +62,10 @@ public final class EventBatch {
     /** A response with nothing but these events. Encoded messages can be concatenated, so it may follow any head. */
     public byte[] encoded() {
         if (protobuf == null) {
-            protobuf = encoded(
-                    WatchResponse.class,
-                    () -> WatchResponse.newBuilder().addAllEvents(events).build().toByteArray());
+            protobuf = encoded(WatchResponse.class, () -> WatchResponse.newBuilder()
+                    .addAllEvents(events)
+                    .build()
+                    .toByteArray());
         }
         return protobuf;
     }

@@ -63,12 +63,16 @@ final class FastFailover {
     /** Called after each failed dial to a peer. */
     void unreachable(String nodeId) {
         RaftEndpoint leader = group.node().state().leader();
-        if (!leaderHasShortLease || leader == null || !Endpoint.memberOf(leader).nodeId().equals(nodeId)) {
+        if (!leaderHasShortLease
+                || leader == null
+                || !Endpoint.memberOf(leader).nodeId().equals(nodeId)) {
             return;
         }
         long heard = heardNanos;
         engine.schedule(Math.max(0, heard + promiseNanos - engine.now()), () -> {
-            if (heardNanos == heard && !group.isStopped() && leader.equals(group.node().state().leader())) {
+            if (heardNanos == heard
+                    && !group.isStopped()
+                    && leader.equals(group.node().state().leader())) {
                 abandon(leader);
             }
         });
@@ -79,12 +83,16 @@ final class FastFailover {
         int term = raft.term();
         if (loggedTerm != term) {
             loggedTerm = term;
-            LOG.info("group {}: the leader {} cannot be reached; not waiting for the election timeout", group.id(), leader);
+            LOG.info(
+                    "group {}: the leader {} cannot be reached; not waiting for the election timeout",
+                    group.id(),
+                    leader);
         }
         engine.touch(group);
         skippedNanos += timing.electionTimeoutNanos();
         group.node().leader(null);
-        // The first voter gives the others time to abandon the leader too. The rest follow one by one, without a split vote.
+        // The first voter gives the others time to abandon the leader too. The rest follow one by one, without a split
+        // vote.
         engine.schedule(promiseNanos / 10 + rank(raft, leader) * promiseNanos / 5, () -> {
             if (!group.isStopped()
                     && raft.term() == term
@@ -102,7 +110,8 @@ final class FastFailover {
                 .filter(voter -> !voter.equals(leader))
                 .map(voter -> Endpoint.memberOf(voter).replicaId())
                 .toList();
-        long older = others.stream().filter(id -> id < group.local().replicaId()).count();
+        long older =
+                others.stream().filter(id -> id < group.local().replicaId()).count();
         return Math.floorMod(older + group.id(), others.size() + 1);
     }
 }

@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import java.util.function.LongSupplier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 import io.microraft.RaftEndpoint;
@@ -235,7 +235,8 @@ final class GroupFactory {
                     }
                 })
                 .setRandom(engine.random())
-                .setClock(timing.clock(() -> awake.getAsLong() + group.failover().skippedNanos()));
+                .setClock(
+                        timing.clock(() -> awake.getAsLong() + group.failover().skippedNanos()));
         return new Parts(group, builder);
     }
 

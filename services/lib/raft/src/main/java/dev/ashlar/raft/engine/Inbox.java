@@ -1,7 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.wire.LeaseRenewal;
-import dev.ashlar.raft.transport.PeerPromise;
 import java.util.List;
 
 import io.microraft.RaftEndpoint;
@@ -17,7 +15,9 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteResponse;
 
+import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Envelope;
+import dev.ashlar.raft.wire.LeaseRenewal;
 import dev.ashlar.raft.wire.ReadIndex;
 
 /**

@@ -1,13 +1,12 @@
 package dev.ashlar.raft.engine;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.microraft.RaftEndpoint;
-
 
 /**
  * Leader lease: the time until which no other replica can become leader, so that local reads are linearizable (S2).
@@ -84,9 +83,7 @@ final class Lease {
      */
     long ageMs(long nowNanos) {
         long until = confirmedUntilNanos;
-        return until == Long.MIN_VALUE
-                ? Long.MAX_VALUE
-                : Math.max(0, (nowNanos - until + ownSupportNanos) / 1_000_000);
+        return until == Long.MIN_VALUE ? Long.MAX_VALUE : Math.max(0, (nowNanos - until + ownSupportNanos) / 1_000_000);
     }
 
     int term() {

@@ -1,7 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.transport.PeerPromise;
-import java.util.function.IntConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
 import io.vertx.core.Vertx;
@@ -36,6 +35,7 @@ import dev.ashlar.raft.log.LogOptions;
 import dev.ashlar.raft.log.SharedLog;
 import dev.ashlar.raft.log.StoredGroup;
 import dev.ashlar.raft.transport.PeerHandler;
+import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.transport.TcpTransport;
 import dev.ashlar.raft.wire.Codec;
 import dev.ashlar.raft.wire.Envelope;

@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.transport.PeerPromise;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +29,7 @@ import dev.ashlar.raft.log.LogCorruptException;
 import dev.ashlar.raft.log.LogPosition;
 import dev.ashlar.raft.state.StateDamagedException;
 import dev.ashlar.raft.state.StateIoException;
+import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Entry;
 import dev.ashlar.raft.wire.Envelope;
 import dev.ashlar.raft.wire.Operation;

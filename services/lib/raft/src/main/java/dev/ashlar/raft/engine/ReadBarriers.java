@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import io.microraft.impl.state.RaftState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.microraft.QueryPolicy;
+import io.microraft.impl.state.RaftState;
 import io.microraft.impl.statemachine.NoOp;
 
 import dev.ashlar.raft.Command;

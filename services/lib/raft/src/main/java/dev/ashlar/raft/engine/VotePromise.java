@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.transport.PeerPromise;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.ashlar.common.disk.DurableFile;
+import dev.ashlar.raft.transport.PeerPromise;
 
 /**
  * The time for which the voters of this process withhold their votes after a request of their leader. Peers learn it in
@@ -34,7 +34,8 @@ record VotePromise(Path file, long nanos, long inheritedNanos, boolean shortLeas
         Path file = dataDir.resolve("vote-promise");
         long inherited = read(file);
         long wanted = timing.electionTimeoutNanos();
-        return new VotePromise(file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited, shortLease);
+        return new VotePromise(
+                file, wanted <= inherited || write(file, wanted) ? wanted : inherited, inherited, shortLease);
     }
 
     /** The part of a promise that also holds in a {@link FastFailover}: 200 ms of 1.5 s. Peers rely on this ratio. */

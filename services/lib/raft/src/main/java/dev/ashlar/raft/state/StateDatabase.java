@@ -237,7 +237,8 @@ public final class StateDatabase {
             throws IOException {
         return walkLong(() -> {
             live.checkOpen(view);
-            return walkRange(low, high, options -> options.setSnapshot(view.snapshot()).setFillCache(cached), walk);
+            return walkRange(
+                    low, high, options -> options.setSnapshot(view.snapshot()).setFillCache(cached), walk);
         });
     }
 

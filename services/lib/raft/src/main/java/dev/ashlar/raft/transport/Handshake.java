@@ -105,7 +105,9 @@ final class Handshake {
                     incarnation,
                     getText(body),
                     body.hasRemaining() ? getText(body) : "",
-                    body.hasRemaining() ? new PeerPromise(body.getLong(), body.hasRemaining() && body.get() == 1) : PeerPromise.NONE);
+                    body.hasRemaining()
+                            ? new PeerPromise(body.getLong(), body.hasRemaining() && body.get() == 1)
+                            : PeerPromise.NONE);
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }

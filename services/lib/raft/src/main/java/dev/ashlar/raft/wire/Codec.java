@@ -111,7 +111,8 @@ public final class Codec {
                         .putInt(m.getRequestedSnapshotChunkIndex())
                         .putLong(m.getQuerySequenceNumber())
                         .putLong(m.getFlowControlSequenceNumber());
-            case LeaseRenewal m -> out.put(m.isResponse() ? LEASE_RENEWED : LEASE_RENEWAL).putInt(m.term());
+            case LeaseRenewal m ->
+                out.put(m.isResponse() ? LEASE_RENEWED : LEASE_RENEWAL).putInt(m.term());
             case ReadIndex.Question m -> out.put(READ_INDEX).putInt(m.term()).putLong(m.askedNanos());
             case ReadIndex.Answer m ->
                 out.put(READ_INDEX_ANSWER)

@@ -61,7 +61,8 @@ class ApplierTest extends SimClusterTest {
         cluster.world.runFor(3 * SECOND);
 
         assertThat(leader.group(0).stalenessMs(busy)).isBetween(3_000L, 4_000L);
-        assertThat(leader.afterReads(0).stalenessMs(SimState.scopeOf(HEAVY + 1))).isZero();
+        assertThat(leader.afterReads(0).stalenessMs(SimState.scopeOf(HEAVY + 1)))
+                .isZero();
 
         leader.applyThread().hangs(false);
         cluster.world.runFor(SECOND);

@@ -1,8 +1,6 @@
 package dev.ashlar.raft.engine;
 
 import java.util.ArrayList;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -10,6 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** Early elections and the short lease. The invariants of {@link SimCluster} would find a stale read. */
 class FastFailoverTest extends SimScenarioTest {

@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.transport.PeerPromise;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -10,6 +9,7 @@ import io.microraft.impl.state.RaftState;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Endpoint;
 import dev.ashlar.raft.wire.Envelope;
 import dev.ashlar.raft.wire.Models;

@@ -65,7 +65,9 @@ class FullDiskOfTheLogTest extends SimClusterTest {
         cluster.submit(0);
         for (int second = 0; second < 30; second++) {
             cluster.world.runFor(SECOND);
-            assertThat(leader.afterReads(0).leaseValid()).as("after %d s", second).isTrue();
+            assertThat(leader.afterReads(0).leaseValid())
+                    .as("after %d s", second)
+                    .isTrue();
         }
         List<String> told = new ArrayList<>();
         leader.barrier(0, () -> told.add("ready"), failure -> told.add("failed"));

@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -27,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.HostOptions;
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.PeerSecurity;
 import dev.ashlar.raft.ReplicatedGroup;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -224,7 +224,10 @@ class HostsOnLoopbackTest {
                         1_000,
                         4 << 20,
                         1 << 20,
-                        1 << 20, PeerSecurity.NONE, false, true));
+                        1 << 20,
+                        PeerSecurity.NONE,
+                        false,
+                        true));
         for (int group = 0; group < GROUPS; group++) {
             SimState old = states[i][group];
             SimState state = old == null ? new SimState(() -> {}) : old.crashed(() -> {});

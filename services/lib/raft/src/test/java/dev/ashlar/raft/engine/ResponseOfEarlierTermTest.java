@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import dev.ashlar.raft.transport.PeerPromise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,6 +10,7 @@ import io.microraft.model.message.RaftMessage;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Endpoint;
 import dev.ashlar.raft.wire.Envelope;
 import dev.ashlar.raft.wire.Models;

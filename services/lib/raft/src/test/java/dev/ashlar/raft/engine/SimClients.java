@@ -34,7 +34,8 @@ final class SimClients {
                 cluster.submit(group);
             }
             for (SimNode node : cluster.nodes()) {
-                // Reads by lease cause renewals, in every other second. The cluster checks their results after each turn.
+                // Reads by lease cause renewals, in every other second. The cluster checks their results after each
+                // turn.
                 if (node.runs(group) && world.now() / 1_000_000_000 % 2 == 0) {
                     node.group(group).leaseValid();
                 }

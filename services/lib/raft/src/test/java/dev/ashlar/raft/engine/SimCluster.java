@@ -287,7 +287,8 @@ final class SimCluster {
     }
 
     private void checkReadByLease(int group, SimNode node, int scope) {
-        if (leaseReadsDoNotWait || node.group(group).leaseCovers(scope, node.engine().clockNanos())) {
+        if (leaseReadsDoNotWait
+                || node.group(group).leaseCovers(scope, node.engine().clockNanos())) {
             checkSeen(group, node, seen(group, scope), "a read by lease");
         }
     }

@@ -199,7 +199,8 @@ class StorageFaultsOfHostsTest {
                             1 << 20,
                             1 << 20,
                             PeerSecurity.NONE,
-                            false, true));
+                            false,
+                            true));
             addresses.put(member.nodeId(), "127.0.0.1:" + host.peerPort());
         }
 

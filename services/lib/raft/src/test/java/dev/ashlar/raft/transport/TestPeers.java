@@ -1,6 +1,5 @@
 package dev.ashlar.raft.transport;
 
-import dev.ashlar.raft.PeerSecurity;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,6 +13,7 @@ import io.vertx.core.VertxOptions;
 
 import dev.ashlar.common.dns.Names;
 import dev.ashlar.raft.HostOptions;
+import dev.ashlar.raft.PeerSecurity;
 import dev.ashlar.raft.SnapshotFiles;
 
 /** Transports in this JVM behind one firewall. */
@@ -136,7 +136,10 @@ final class TestPeers implements AutoCloseable {
                 1_500,
                 0,
                 0,
-                1L << 60, PeerSecurity.NONE, false, true);
+                1L << 60,
+                PeerSecurity.NONE,
+                false,
+                true);
         TcpTransport transport = TcpTransport.start(vertx, options, new Inbox(), QUICK, new Names());
         transports.add(transport);
         return transport;
@@ -144,7 +147,21 @@ final class TestPeers implements AutoCloseable {
 
     static HostOptions options(String nodeId, long incarnation, String cluster, Function<String, String> addresses) {
         return new HostOptions(
-                cluster, nodeId, incarnation, Path.of("unused"), "127.0.0.1", 0, addresses, 250, 1_500, 0, 0, 0, PeerSecurity.NONE, false, true);
+                cluster,
+                nodeId,
+                incarnation,
+                Path.of("unused"),
+                "127.0.0.1",
+                0,
+                addresses,
+                250,
+                1_500,
+                0,
+                0,
+                0,
+                PeerSecurity.NONE,
+                false,
+                true);
     }
 
     /** A frame that contains a number. */

@@ -123,7 +123,8 @@ public class EtcdRoute {
                     if (answer.succeeded()) {
                         Buffer encoded = Buffer.buffer(answer.result().size());
                         Answers.slicesOf(answer.result())
-                                .forEach(slice -> encoded.appendBytes(slice.array(), slice.position(), slice.remaining()));
+                                .forEach(slice ->
+                                        encoded.appendBytes(slice.array(), slice.position(), slice.remaining()));
                         response.end(encoded);
                     } else {
                         EtcdError error = errorOf(answer.cause());

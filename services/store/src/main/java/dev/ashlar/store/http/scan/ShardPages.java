@@ -1,6 +1,5 @@
 package dev.ashlar.store.http.scan;
 
-import dev.ashlar.store.forward.LeaderChanges;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -24,6 +23,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.forward.Forwarded;
 import dev.ashlar.store.forward.Forwarder;
+import dev.ashlar.store.forward.LeaderChanges;
 import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.forward.Leaders;
 import dev.ashlar.store.kv.command.KeyspaceRef;

@@ -196,7 +196,10 @@ class PermissionsTest {
         Future<?> guess = Future.succeededFuture();
         for (int i = 0; i < GUESSES; i++) {
             guess = permissions.loginByPassword(
-                    caller.address(), "team-a", login("guess" + i), () -> Future.failedFuture(EtcdError.AUTH_FAILED.exception()));
+                    caller.address(),
+                    "team-a",
+                    login("guess" + i),
+                    () -> Future.failedFuture(EtcdError.AUTH_FAILED.exception()));
             if (guess.cause().getMessage().equals(EtcdError.TOO_MANY_REQUESTS.text())) {
                 break;
             }

@@ -203,10 +203,13 @@ class FirstContactTest {
         ServerProcess leader = api.leader("fresh");
 
         // Spans several heartbeat periods, between which the lease lapses.
-        Awaitility.await().during(Duration.ofSeconds(2)).pollInterval(Duration.ofMillis(70)).until(() -> {
-            Answer get = api.get(leader, "/v1/kv/fresh?consistency=stale&max_staleness=1ms");
-            return get.status() == 200;
-        });
+        Awaitility.await()
+                .during(Duration.ofSeconds(2))
+                .pollInterval(Duration.ofMillis(70))
+                .until(() -> {
+                    Answer get = api.get(leader, "/v1/kv/fresh?consistency=stale&max_staleness=1ms");
+                    return get.status() == 200;
+                });
     }
 
     @Test

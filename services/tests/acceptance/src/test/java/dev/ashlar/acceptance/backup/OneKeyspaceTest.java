@@ -153,13 +153,15 @@ class OneKeyspaceTest {
         Path file = directory.resolve("locked.backup");
         ends(ashlar("backup", file), 0, "");
         etcd("locked", "kv/deleterange", Map.of("key", "AA==", "range_end", "AA=="));
-        List.of("root", "guest").forEach(user -> etcd("locked", "auth/user/add", Map.of("name", user, "password", "p:w")));
+        List.of("root", "guest")
+                .forEach(user -> etcd("locked", "auth/user/add", Map.of("name", user, "password", "p:w")));
         etcd("locked", "auth/user/grant", Map.of("user", "root", "role", "root"));
         etcd("locked", "auth/enable", Map.of());
         Function<String, Ran> restoreAs =
                 user -> ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/", "--user", user);
 
-        assertThat(ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/").output())
+        assertThat(ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/")
+                        .output())
                 .contains("add --user");
         assertThat(restoreAs.apply("root:wrong").output()).contains("is wrong");
         assertThat(restoreAs.apply("guest:p:w").output()).contains("may not read and write");

@@ -1,10 +1,8 @@
 package dev.ashlar.acceptance.backup;
 
-import java.util.function.UnaryOperator;
-import java.util.zip.CRC32C;
-import java.nio.charset.StandardCharsets;
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +13,9 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -184,7 +184,8 @@ class ReleasedArchiveTest {
         UnaryOperator<String> later = text ->
                 text.replace("104152.164Z-b8a856b7", "104153.008Z-ffffffff").replace("104156.084Z", "104159.084Z");
         Map<String, byte[]> objects = released.objects();
-        released.keys("checkpoints").forEach(key -> objects.put(later.apply(key), objects.get(key).clone()));
+        released.keys("checkpoints")
+                .forEach(key -> objects.put(later.apply(key), objects.get(key).clone()));
         String base = released.keys("bases").getFirst();
         byte[] manifest = later.apply(new String(objects.get(base), StandardCharsets.ISO_8859_1))
                 .getBytes(StandardCharsets.ISO_8859_1);

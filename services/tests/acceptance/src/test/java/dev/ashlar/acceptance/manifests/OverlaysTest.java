@@ -72,12 +72,14 @@ class OverlaysTest {
     @ValueSource(strings = {"partitioned", "recovery"})
     void legacyFilesNameTheFileToEditInstead(String overlay) throws Exception {
         try (Stream<Path> files = Files.walk(ROOT.resolve("gitops/overlays").resolve(overlay))) {
-            assertThat(files.filter(file -> file.toString().endsWith(".yaml"))).isNotEmpty().allSatisfy(file -> {
-                String first = Files.readAllLines(file).getFirst();
-                assertThat(first).startsWith("# Legacy: edit ");
-                assertThat(ROOT.resolve(first.replaceAll("# Legacy: edit |,.*", "")))
-                        .isRegularFile();
-            });
+            assertThat(files.filter(file -> file.toString().endsWith(".yaml")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> {
+                        String first = Files.readAllLines(file).getFirst();
+                        assertThat(first).startsWith("# Legacy: edit ");
+                        assertThat(ROOT.resolve(first.replaceAll("# Legacy: edit |,.*", "")))
+                                .isRegularFile();
+                    });
         }
     }
 

@@ -1,7 +1,5 @@
 package dev.ashlar.acceptance.partial;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.util.List;
 
@@ -10,6 +8,8 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The safe stop during faults that the status does not show when the store gets SIGTERM. */
 @Tag("partial-faults")
@@ -21,7 +21,8 @@ class UnnoticedFaultsTest {
             cluster.awaitHealthy();
             local.awaitPreferredLeaders();
             ServerProcess leader = local.leaderOf("any");
-            List<ServerProcess> followers = local.stores().stream().filter(store -> store != leader).toList();
+            List<ServerProcess> followers =
+                    local.stores().stream().filter(store -> store != leader).toList();
 
             awaitOpenGate(cluster, leader);
             cluster.network().cut(followers.getFirst(), followers.getLast());
@@ -41,18 +42,27 @@ class UnnoticedFaultsTest {
     }
 
     private static void awaitOpenGate(FaultyCluster cluster, ServerProcess store) {
-        cluster.local().await("an open gate", () -> FaultyCluster.api(cluster.local().coordinators().getFirst())
-                .send("GET", "/v1/gate?statefulset=" + store.name().replace("-", "&ordinal="), "").body().contains("proceed"));
+        cluster.local().await("an open gate", () -> FaultyCluster.api(
+                        cluster.local().coordinators().getFirst())
+                .send("GET", "/v1/gate?statefulset=" + store.name().replace("-", "&ordinal="), "")
+                .body()
+                .contains("proceed"));
     }
 
     private static void assertStopIsHeld(FaultyCluster cluster, ServerProcess store, String reason) {
         store.askToStop();
 
-        cluster.local().await("the decision", () -> !store.isAlive() || cluster.status().stream()
-                .flatMap(status -> status.problems().stream())
-                .anyMatch(problem -> problem.startsWith(store.name() + " waits to stop") && problem.contains(reason)));
+        cluster.local()
+                .await(
+                        "the decision",
+                        () -> !store.isAlive()
+                                || cluster.status().stream()
+                                        .flatMap(status -> status.problems().stream())
+                                        .anyMatch(problem -> problem.startsWith(store.name() + " waits to stop")
+                                                && problem.contains(reason)));
 
         assertThat(store.isAlive()).as("%s waits", store.name()).isTrue();
-        assertThat(FaultyCluster.api(store).send("PUT", "/v1/kv/any", "v").status()).isIn(200, 201);
+        assertThat(FaultyCluster.api(store).send("PUT", "/v1/kv/any", "v").status())
+                .isIn(200, 201);
     }
 }

@@ -51,7 +51,8 @@ class RestoreAcrossReleasesTest {
             cluster.await("the key table", () -> cluster.view(store).stream()
                     .flatMap(view -> view.shards().stream())
                     .anyMatch(shard -> shard.data().format() >= 4));
-            assertThat(interruptedRestore(isOldCli, http.url(), archive.backup()).output())
+            assertThat(interruptedRestore(isOldCli, http.url(), archive.backup())
+                            .output())
                     .contains("continue with --resume");
 
             store.kill();
@@ -85,8 +86,8 @@ class RestoreAcrossReleasesTest {
                     HttpRequest request = HttpRequest.newBuilder(URI.create(store + exchange.getRequestURI()))
                             .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body))
                             .build();
-                    HttpResponse<byte[]> response =
-                            client.sendAsync(request, BodyHandlers.ofByteArray()).join();
+                    HttpResponse<byte[]> response = client.sendAsync(request, BodyHandlers.ofByteArray())
+                            .join();
                     int length = response.body().length;
                     exchange.sendResponseHeaders(response.statusCode(), length == 0 ? -1 : length);
                     exchange.getResponseBody().write(response.body());

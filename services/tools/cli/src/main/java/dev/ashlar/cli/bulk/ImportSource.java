@@ -11,9 +11,9 @@ import java.util.Locale;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
+import dev.ashlar.common.backup.EtcdSnapshot;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.common.backup.EtcdSnapshot;
 
 /** The input of {@code ashlar import} and {@code ashlar diff}: a folder, a file or a pipe. It can be read repeatedly. */
 public final class ImportSource implements AutoCloseable {

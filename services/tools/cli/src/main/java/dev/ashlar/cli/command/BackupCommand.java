@@ -20,12 +20,12 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.BackupException;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar backup}: all keys of the cluster into a file. */
 public final class BackupCommand implements Command {

@@ -11,9 +11,9 @@ import dev.ashlar.cli.context.Context;
 import dev.ashlar.cli.context.Contexts;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar context}: names for clusters, and which of them is asked by itself. */
 public final class ContextCommand implements Command {

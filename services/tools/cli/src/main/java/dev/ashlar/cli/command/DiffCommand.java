@@ -15,9 +15,9 @@ import dev.ashlar.cli.command.Comparison.Value;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar diff}: the values that an import would change. */
 public final class DiffCommand implements Command {

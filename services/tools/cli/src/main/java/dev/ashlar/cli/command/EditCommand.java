@@ -12,13 +12,13 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.Entry;
 import dev.ashlar.client.WriteOptions;
 import dev.ashlar.client.Written;
 import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar edit}: a value in an editor, written back only when nobody else has changed it meanwhile. */
 public final class EditCommand implements Command {

@@ -15,12 +15,12 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /**
  * {@code ashlar events}: what the coordinator did and saw, and why. Following asks every second for what came after the

@@ -17,11 +17,11 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar export}: keys as lines of JSON that a person can read and change. */
 public final class ExportCommand implements Command {

@@ -10,11 +10,11 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.ClusterJson;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.cluster.GateAnswer;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar gate}: may an ordinal be restarted now. */
 public final class GateCommand implements Command {

@@ -22,10 +22,10 @@ import dev.ashlar.cli.command.Comparison.Value;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar import}: validates the whole input, writes it, and then prunes. */
 public final class ImportCommand implements Command {

@@ -13,12 +13,12 @@ import dev.ashlar.cli.output.KeyspaceLine;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Size;
 import dev.ashlar.cli.output.Table;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.common.query.Sizes;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar keyspace}: the keyspaces of etcd's API. */
 public final class KeyspaceCommand implements Command {

@@ -20,8 +20,6 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.http.Answer;
@@ -29,6 +27,8 @@ import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /**
  * {@code ashlar lock}: acquires, prolongs or releases a lock, says who holds it, or runs a command while it is held.

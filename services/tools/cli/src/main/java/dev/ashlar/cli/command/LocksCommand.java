@@ -9,11 +9,11 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar locks}: who holds which lock. */
 public final class LocksCommand implements Command {

@@ -14,9 +14,9 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Table;
 import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar ls}: keys in order, page by page, so that memory is bounded by a page. */
 public final class LsCommand implements Command {

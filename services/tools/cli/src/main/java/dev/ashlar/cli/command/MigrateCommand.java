@@ -21,11 +21,11 @@ import dev.ashlar.cli.migrate.SourceOptions;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.Size;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar migrate}: a running etcd into an empty keyspace. */
 public final class MigrateCommand implements Command {

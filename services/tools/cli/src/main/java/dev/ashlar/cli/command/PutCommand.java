@@ -14,13 +14,13 @@ import dev.ashlar.cli.Session;
 import dev.ashlar.cli.Terminal;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.WriteOptions;
 import dev.ashlar.client.Written;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar put}: writes one key. */
 public final class PutCommand implements Command {

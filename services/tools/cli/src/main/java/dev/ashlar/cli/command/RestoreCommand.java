@@ -20,12 +20,12 @@ import dev.ashlar.cli.FileTrouble;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.Counted;
 import dev.ashlar.cli.output.OutputFormat;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar restore}: a backup into an empty cluster, or one keyspace of it into a running one. */
 public final class RestoreCommand implements Command {

@@ -14,12 +14,12 @@ import dev.ashlar.cli.output.Health;
 import dev.ashlar.cli.output.KeyspaceLine;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ClusterView;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar status}: who is where, and is all well. */
 public final class StatusCommand implements Command {

@@ -7,9 +7,9 @@ import dev.ashlar.cli.Durations;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.Counted;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.client.http.JsonValue;
 
 /**
  * Order to a store that takes its time, and the wait for its end.

@@ -6,9 +6,9 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
-import dev.ashlar.client.http.JsonValue;
 
 /** {@code ashlar transfer}: another replica shall lead a shard. */
 public final class TransferCommand implements Command {

@@ -15,11 +15,11 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
-import dev.ashlar.common.syntax.Given;
-import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
+import dev.ashlar.common.syntax.Given;
+import dev.ashlar.common.syntax.Syntax;
 
 /** {@code ashlar watch}: tells what changes, and goes on through restarts of stores. */
 public final class WatchCommand implements Command {
