@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # Bad versions by `git push`: one returns wrong results and has no clients, one cannot be pulled, and one fails only as
-# leader. Each stops at one pod and is taken back. A commit retries a rejected revision.
+# leader. Each stops at one pod and is taken back. A commit retries a rejected revision, and a rollback skips one.
 needs_automatic
 client_up
 good=$(head_commit) old=$(current_version store) others=$(old_pods)
@@ -42,4 +42,9 @@ load_stop leader
 no_write_lost
 kn delete networkpolicy all-but-stores > /dev/null
 eventually 60 "the probes' keyspace is deleted" probes_are_gone
-push_revert "$good"
+
+followed=$(rollout rollback) || die "$followed"
+[ "$(current_version store)" = "$old" ] || die "make rollback has returned to a rejected tag: $followed"
+seen "make rollback returns to $old, past the rejected tag"
+revert_to "$good" "Reset the retry"
+wait_app store 120
