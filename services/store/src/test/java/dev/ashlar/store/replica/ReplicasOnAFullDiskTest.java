@@ -137,7 +137,7 @@ class ReplicasOnAFullDiskTest {
                         case "start" -> untouched(ReplicatedGroup.class);
                         case "startWitness" -> witnesses.add(arguments[0]);
                         case "diskFull" -> false;
-                        case "close" -> null;
+                        case "close", "onNewLeader" -> null;
                         default -> throw new AssertionError(method);
                     });
         }
