@@ -36,6 +36,7 @@ class FirstContactTest {
     @BeforeAll
     void start() {
         cluster = LocalCluster.start("first-contact", ClusterSize.SIX_SHARDS, Settings.AS_SHIPPED);
+        cluster.awaitPreferredLeaders();
         api = new Api(cluster);
     }
 
