@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.model.message.InstallSnapshotResponse;
+import io.microraft.impl.state.FollowerState;
 import java.util.List;
 
 import io.microraft.RaftEndpoint;
@@ -40,6 +42,7 @@ import dev.ashlar.raft.wire.ReadIndex;
  */
 final class Inbox {
     private final Engine engine;
+    private final Timing timing;
     private final RaftReplica group;
     private final GroupPort port;
     private final SnapshotFetcher snapshots;
@@ -56,6 +59,7 @@ final class Inbox {
             StatusBoard status,
             Freshness freshness) {
         this.engine = engine;
+        this.timing = timing;
         this.group = group;
         this.port = port;
         this.snapshots = snapshots;
@@ -109,6 +113,7 @@ final class Inbox {
                 }
                 return;
             }
+            case InstallSnapshotResponse response -> sendChunkIfLate(response, envelope.echoNanos());
             case PreVoteRequest request -> {
                 stalledLeader.preVoteRequested(raft, request, engine.now());
                 group.witness()
@@ -173,6 +178,24 @@ final class Inbox {
                     group.node().sendAppendEntriesRequest(from);
                 }
             });
+        }
+    }
+
+    /**
+     * Serves a late request for the chunk of a snapshot. MicroRaft serves only the response to its newest offer, and on a
+     * slow link it has always repeated the offer by then.
+     */
+    private void sendChunkIfLate(InstallSnapshotResponse response, long offeredNanos) {
+        RaftState raft = group.node().state();
+        if (!group.leads() || response.getTerm() != raft.term() || engine.now() - offeredNanos < timing.heartbeatNanos()) {
+            return;
+        }
+        FollowerState follower = raft.leaderState().getFollowerStateOrNull(response.getSender());
+        if (offeredNanos != 0 && follower != null && follower.matchIndex() < response.getSnapshotIndex()) {
+            follower.resetRequestBackoff();
+            group.node().sendSnapshotChunk(response.getSender(), response.getSnapshotIndex(), 0);
+            // The offers are this follower's heartbeats, so the chunk must not delay them.
+            follower.resetRequestBackoff();
         }
     }
 
