@@ -76,6 +76,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     private final AppendFlow flow;
     private final long noVotesUntilNanos;
     private final Map<RaftEndpoint, PeerClock> peerClocks = new HashMap<>();
+    private final Map<RaftEndpoint, Long> heardWhileDiskHangs = new HashMap<>();
     private final Set<RaftEndpoint> awaitingCommitIndex = new LinkedHashSet<>();
     private RaftReplica owner;
     private boolean commitIndexScheduled;
@@ -129,6 +130,25 @@ final class GroupPort implements RaftNodeExecutor, Transport {
      */
     boolean diskHangs() {
         return engine.syncingForNanos() >= timing.electionTimeoutNanos();
+    }
+
+    /** Records any message of a peer. */
+    void heard(RaftEndpoint peer) {
+        if (diskHangs()) {
+            heardWhileDiskHangs.put(peer, engine.now());
+        }
+    }
+
+    /**
+     * Whether a leader whose disk hangs sends nothing to a voter that it cannot hear. Behind a one-way link, heartbeats would
+     * keep that voter from challenging the {@link StalledLeader}. Its pre-votes end the silence once they arrive.
+     */
+    private boolean letsGoOf(RaftEndpoint peer) {
+        long timeoutNanos = timing.electionTimeoutNanos();
+        return engine.syncingForNanos() >= 3 * timeoutNanos
+                && owner.leads()
+                && owner.node().state().isVotingMember(peer)
+                && heardWhileDiskHangs.getOrDefault(peer, Long.MIN_VALUE) < engine.now() - 2 * timeoutNanos;
     }
 
     /** Records the clock of a peer from its response; the next request to the peer echoes it. */
@@ -248,6 +268,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     public void send(RaftEndpoint target, RaftMessage message) {
         if (isElectionBlocked(message)
                 || breaksOwnPromise(message)
+                || letsGoOf(target)
                 || (asksForVotes(message) && (!isVoter() || owner.applier().hangs()))) {
             return;
         }

@@ -1,16 +1,16 @@
 package dev.ashlar.raft.engine;
 
-import io.microraft.model.message.InstallSnapshotResponse;
-import io.microraft.impl.state.FollowerState;
 import java.util.List;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
@@ -69,6 +69,7 @@ final class Inbox {
     }
 
     void receive(Envelope envelope, RaftMessage message, PeerPromise promise) {
+        port.heard(message.getSender());
         if (group.isStopped()
                 || envelope.toReplica() != group.local().replicaId()
                 || port.isElectionBlocked(message)
@@ -187,7 +188,9 @@ final class Inbox {
      */
     private void sendChunkIfLate(InstallSnapshotResponse response, long offeredNanos) {
         RaftState raft = group.node().state();
-        if (!group.leads() || response.getTerm() != raft.term() || engine.now() - offeredNanos < timing.heartbeatNanos()) {
+        if (!group.leads()
+                || response.getTerm() != raft.term()
+                || engine.now() - offeredNanos < timing.heartbeatNanos()) {
             return;
         }
         FollowerState follower = raft.leaderState().getFollowerStateOrNull(response.getSender());

@@ -117,4 +117,13 @@ class ElectionsTest extends SimScenarioTest {
         assertWrites(20);
         assertThat(term(b)).isEqualTo(term);
     }
+
+    @Test
+    void aLeaderWhoseDiskHangsLetsGoOfAVoterThatItCannotHear() {
+        start(3);
+        cluster.world.rule(b.id, a.id, SimWorld.Rule.CUT);
+        a.diskHangs();
+
+        assertWrites(15);
+    }
 }
