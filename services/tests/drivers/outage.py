@@ -56,8 +56,8 @@ class Outage:
         time.sleep(15)
         idle = self.cpu_seconds()
         yield "idle: CPU, % of a core", 100 * (idle - before) / 15
-        for kind, field in ("resident", "VmRSS"), ("anonymous", "RssAnon"), ("file-backed", "RssFile"):
-            yield f"idle: {kind} memory, MiB", sum(clusters.memory_mib(pid, field) for pid in self.cluster.pids())
+        for kind, line in ("resident", "VmRSS"), ("anonymous", "RssAnon"), ("file-backed", "RssFile"):
+            yield f"idle: {kind} memory, MiB", sum(clusters.memory_mib(pid, line) for pid in self.cluster.pids())
         seen = self.probed(lambda: time.sleep(14))
         yield "100 puts a second: CPU, % of a core", 100 * (self.cpu_seconds() - idle) / 15
         yield "100 puts a second: p50, ms", seen["p50"]
