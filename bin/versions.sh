@@ -9,7 +9,8 @@ HISTORY_MAX=200 # commits that change the version, the partition or the paramete
 #   set_in            the commit that set it
 #   previous_commit   the last commit with the version to which a rollback returns, or `none`
 #   skipped           the images between that version and the current one
-#   unproven          1 if `automatic` has no record of a skipped image, and none of the chosen one. The record may be lost
+#   unproven          1 if `automatic` has no record of a skipped image, and none of the chosen one. The record may be lost.
+#                     Also 1 if another environment may have completed the rollout of that image
 read_versions() {
   local found completed
   completed=$(completed_images) || completed=${force:+any}
@@ -42,7 +43,7 @@ read_versions() {
         previous_record = record[i + 1]; unproven = 0
       } else {
         skipped = skipped " " old
-        if (unrecorded && previous_record != "completed") unproven = 1
+        if (unrecorded && (previous_record != "completed" || record[i] == "unneeded")) unproven = 1
       }
       on_all_pods = 0
     }') || die "cannot read the history of $version_file, since git or awk has failed; nothing was changed"

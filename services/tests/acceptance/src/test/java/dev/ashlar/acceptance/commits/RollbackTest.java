@@ -133,6 +133,16 @@ class RollbackTest {
     }
 
     @Test
+    void doesNotSkipATagThatAnotherEnvironmentMayHaveCompleted() throws Exception {
+        user.run("bin/rollout switch automatic");
+        push("1.0", "2.0");
+        user.run("bin/rollout switch rolling");
+        push("3.0");
+
+        assertThat(user.refused(completed("store:1.0") + ROLLBACK)).contains("cannot tell", "store:2.0");
+    }
+
+    @Test
     void doesNotGuessWhichAutomaticRolloutsCompleted() throws Exception {
         push("1.0");
         user.run("bin/rollout switch automatic");
