@@ -180,7 +180,10 @@ public final class TcpTransport implements PeerTransport {
     }
 
     private void dialFailed(String nodeId) {
-        if (!acceptor.hasLinkFrom(nodeId)) {
+        if (acceptor.hasLinkFrom(nodeId)) {
+            // That connection may be about to close, and an idle follower would not dial again.
+            peers.get(nodeId).requestConnection();
+        } else {
             local.handler().onUnreachable(nodeId);
         }
     }

@@ -70,17 +70,18 @@ class FramesBetweenPeersTest {
     }
 
     @Test
-    void aPeerWhoseOwnConnectionIsOpenIsNotReportedUnreachable() throws Exception {
+    void aPeerIsUnreachableOnlyOnceItsOwnConnectionIsClosed() throws Exception {
         TcpTransport a = peers.start(A, inboxA, B, "no address", new Names());
-        sendNow(peers.start(B, inboxB), A, frame(1, 4));
+        TcpTransport b = peers.start(B, inboxB);
+        sendNow(b, A, frame(1, 4));
         await().until(() -> !inboxA.frames.isEmpty());
 
-        await().until(() -> {
-            sendNow(a, B, frame(2, 4));
-            return a.stats().connectsFailed() > 1;
-        });
-
+        sendNow(a, B, frame(2, 4));
+        await().until(() -> a.stats().connectsFailed() > 2);
         assertThat(inboxA.unreachable).isEmpty();
+
+        b.close();
+        await().untilAsserted(() -> assertThat(inboxA.unreachable).contains(B));
     }
 
     @Test
