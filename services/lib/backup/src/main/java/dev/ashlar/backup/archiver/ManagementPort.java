@@ -11,16 +11,13 @@ import com.sun.net.httpserver.HttpServer;
 
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ArchiveWarning;
+import dev.ashlar.common.metrics.PrometheusText;
 
 /** Serves the archiver's metrics and readiness at the paths that the stores have for theirs. */
 final class ManagementPort implements AutoCloseable {
     private final HttpServer server;
-    private final ArchiverState state;
-    private final List<Notes> tasks;
 
     ManagementPort(InetSocketAddress address, ArchiverState state, List<Notes> tasks) throws IOException {
-        this.state = state;
-        this.tasks = tasks;
         // A client that sends half a request would otherwise hold a thread forever.
         System.setProperty("sun.net.httpserver.maxReqTime", "5");
         try {
@@ -33,7 +30,7 @@ final class ManagementPort implements AutoCloseable {
         }
         server.setExecutor(
                 Executors.newFixedThreadPool(2, Thread.ofPlatform().daemon().factory()));
-        server.createContext("/q/metrics", exchange -> send(exchange, 200, metrics()));
+        server.createContext("/q/metrics", exchange -> send(exchange, 200, metrics(state, tasks)));
         // Kubernetes ends the previous archiver only when this one is ready, so a rollout leaves no gap.
         server.createContext("/q/health/ready", exchange -> {
             boolean ready = state.lastUpload().isPresent();
@@ -42,43 +39,35 @@ final class ManagementPort implements AutoCloseable {
         server.start();
     }
 
-    private String metrics() {
+    static String metrics(ArchiverState state, List<Notes> tasks) {
         ArchiveStatus status = state.status();
-        StringBuilder text = new StringBuilder();
-        gauge(
-                text,
-                "start_timestamp_seconds",
+        PrometheusText page = new PrometheusText();
+        page.gauge(
+                "ashlar_archive_start_timestamp_seconds",
                 "Earliest time that can be recovered; 0 for none",
                 status.fromMs() / 1_000);
-        gauge(text, "end_timestamp_seconds", "Latest time that can be recovered; 0 for none", status.toMs() / 1_000);
-        gauge(text, "gaps", "Gaps between those two times", status.gaps());
-        gauge(
-                text,
-                "base_timestamp_seconds",
+        page.gauge(
+                "ashlar_archive_end_timestamp_seconds",
+                "Latest time that can be recovered; 0 for none",
+                status.toMs() / 1_000);
+        page.gauge("ashlar_archive_gaps", "Gaps between those two times", status.gaps());
+        page.gauge(
+                "ashlar_archive_base_timestamp_seconds",
                 "Time of the newest base; 0 for none",
                 state.currentBase().map(base -> base.usableMs() / 1_000).orElse(0L));
-        text.append(header(
-                        "uploaded_bytes_total", "counter", "Bytes of log objects and checkpoints that were uploaded"))
-                .append("ashlar_archive_uploaded_bytes_total " + state.uploadedBytes() + "\n")
-                .append(header("failures_total", "counter", "Attempts that failed and were retried"));
-        tasks.forEach(task ->
-                text.append("ashlar_archive_failures_total{task=\"" + task.task() + "\"} " + task.failures() + "\n"));
-        text.append(header("gap_seconds_total", "counter", "Length of the gaps between polls"))
-                .append("ashlar_archive_gap_seconds_total " + state.gapMs() / 1_000 + "\n")
-                .append(header("warning", "gauge", "1 while a fault applies that the period does not show"));
+        page.counter(
+                "ashlar_archive_uploaded_bytes_total",
+                "Bytes of log objects and checkpoints that were uploaded",
+                state.uploadedBytes());
+        page.family("ashlar_archive_failures_total", "counter", "Attempts that failed and were retried");
+        tasks.forEach(task -> page.sample("", "task=\"" + task.task() + "\"", task.failures()));
+        page.counter("ashlar_archive_gap_seconds_total", "Length of the gaps between polls", state.gapMs() / 1_000);
+        page.family("ashlar_archive_warning", "gauge", "1 while a fault applies that the period does not show");
         for (ArchiveWarning warning : ArchiveWarning.values()) {
-            text.append("ashlar_archive_warning{reason=\"" + warning.code() + "\"} "
-                    + (status.warnings().contains(warning.code()) ? 1 : 0) + "\n");
+            boolean applies = status.warnings().contains(warning.code());
+            page.sample("", "reason=\"" + warning.code() + "\"", applies ? 1 : 0);
         }
-        return text.toString();
-    }
-
-    private static void gauge(StringBuilder text, String name, String help, long value) {
-        text.append(header(name, "gauge", help)).append("ashlar_archive_" + name + " " + value + "\n");
-    }
-
-    private static String header(String name, String type, String help) {
-        return "# HELP ashlar_archive_" + name + " " + help + "\n# TYPE ashlar_archive_" + name + " " + type + "\n";
+        return page.toString();
     }
 
     private static void send(HttpExchange exchange, int status, String text) throws IOException {

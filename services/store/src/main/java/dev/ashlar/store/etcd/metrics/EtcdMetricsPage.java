@@ -8,6 +8,7 @@ import jakarta.inject.Singleton;
 import io.micrometer.core.instrument.distribution.CountAtBucket;
 import io.micrometer.core.instrument.distribution.HistogramSnapshot;
 
+import dev.ashlar.common.metrics.PrometheusText;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.EtcdError;

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
 
+import dev.ashlar.common.metrics.PrometheusText;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.mvcc.EtcdError;
 

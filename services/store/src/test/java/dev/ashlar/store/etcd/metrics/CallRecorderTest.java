@@ -7,6 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import dev.ashlar.common.metrics.PrometheusText;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.api.RequestMetrics.Outcome;
