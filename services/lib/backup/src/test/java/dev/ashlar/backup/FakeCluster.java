@@ -25,7 +25,7 @@ import dev.ashlar.client.http.JsonValue;
 /** A simulated store with the routes that a restore uses. It keeps keys, and can be unavailable or refuse writes. */
 public final class FakeCluster implements AutoCloseable {
     public final Map<String, String> keys = new ConcurrentSkipListMap<>();
-    /** Content type and ttl of each key that came in a batch. */
+    /** Content type and ttl of each key that came in a batch, or in a put that creates it. */
     public final Map<String, String> forms = new ConcurrentHashMap<>();
 
     public final Set<String> expiring = ConcurrentHashMap.newKeySet();
@@ -172,6 +172,11 @@ public final class FakeCluster implements AutoCloseable {
     private Response key(HttpExchange exchange, String key, byte[] sent) {
         if (exchange.getRequestMethod().equals("PUT")) {
             writes.add("put");
+            if (exchange.getRequestHeaders().containsKey("If-None-Match")) {
+                String query = String.valueOf(exchange.getRequestURI().getQuery());
+                String ttl = query.startsWith("ttl=") ? query.substring("ttl=".length()) : "for ever";
+                forms.put(key, exchange.getRequestHeaders().getFirst("Content-Type") + " " + ttl);
+            }
             return new Response(put(key, sent), "");
         }
         if (expiring.contains(key)) {

@@ -1,0 +1,101 @@
+package dev.ashlar.backup.restore;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import dev.ashlar.backup.FakeCluster;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.Endpoints;
+
+import static dev.ashlar.backup.Samples.backup;
+import static dev.ashlar.backup.Samples.item;
+import static dev.ashlar.backup.Samples.keyRow;
+import static dev.ashlar.backup.Samples.revisionRow;
+import static dev.ashlar.backup.Samples.silent;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A key of {@code /v1/kv} returns with its ttl and content type, which its saved row lacks, or the restore names it. */
+class KeyspaceRestoreTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Restore.Options PLAIN = new Restore.Options(false, false, TIMEOUT, Optional.empty());
+
+    @AutoClose
+    private final FakeCluster cluster = new FakeCluster();
+
+    @AutoClose
+    private final ApiClient stores;
+
+    private final List<String> notes = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    KeyspaceRestoreTest() throws IOException {
+        stores = ApiClient.patient(
+                new Connection(Endpoints.parse(cluster.url()), Optional.empty(), Optional.empty(), TIMEOUT));
+    }
+
+    @Test
+    void anotherKeyspaceGetsContentTypesAndNoKeyWithATtl() throws Exception {
+        Restore.Result result = restoreAs("copy").whole(PLAIN, silent());
+
+        assertKeysWithATtlAreNamed(result);
+        assertThat(cluster.savedRows)
+                .filteredOn(EtcdRow::isKey)
+                .extracting(row -> row.name().orElseThrow() + " " + row.contentType())
+                .containsExactly("config text/plain");
+    }
+
+    @Test
+    void aPrefixInAnotherKeyspaceGetsNoKeyWithATtl() throws Exception {
+        Restore.Result result = restoreAs("copy").prefix("session/", Optional.empty(), silent());
+
+        assertKeysWithATtlAreNamed(result);
+        assertThat(cluster.writes).isEmpty();
+    }
+
+    @Test
+    void aPrefixInDefaultGetsTtlsAndContentTypes() throws Exception {
+        Restore.Result result = restoreAs("default").prefix("", Optional.empty(), silent());
+
+        assertThat(result).isEqualTo(new Restore.Result(3, 0, 0, List.of()));
+        assertThat(cluster.forms)
+                .isEqualTo(Map.of(
+                        "config", "text/plain for ever",
+                        "session/alone", "text/plain 5000ms",
+                        "session/paired", "text/plain 7000ms"));
+    }
+
+    private void assertKeysWithATtlAreNamed(Restore.Result result) {
+        assertThat(result.conflicts()).containsExactly("keys that cannot return, as named above: 2");
+        assertThat(notes)
+                .containsExactly(
+                        "not restored, since only keys of /v1/kv can have a ttl: session/alone",
+                        "not restored, since only keys of /v1/kv can have a ttl: session/paired");
+    }
+
+    private KeyspaceRestore restoreAs(String target) throws IOException {
+        byte[] backup = backup(
+                item("config", "1"),
+                keyRow("config", "1", 0),
+                item("session/alone", "2", 5_000),
+                item("session/paired", "3", 7_000),
+                keyRow("session/paired", "3", 0),
+                revisionRow(9));
+        Path file = Files.write(directory.resolve("a.backup"), backup);
+        return new KeyspaceRestore(stores, file, Contents.verify(file, silent()), "default", target, notes::add);
+    }
+}
