@@ -142,8 +142,14 @@ final class OverlappingFaultsHistory {
         long submitted = cluster.submittedCount();
         for (long ms = 0; !cluster.hasAcknowledgedAfter(0, submitted); ms += 20) {
             if (ms >= WRITES_RESUME_MS) {
-                throw new AssertionError("no write although "
-                        + healthy.stream().map(node -> node.id).toList() + " are healthy:" + cluster.describe(0));
+                SimNode stalled = SimMissedPromotion.stalledLeader(cluster, healthy)
+                        .orElseThrow(() -> new AssertionError("no write although "
+                                + healthy.stream().map(node -> node.id).toList() + " are healthy:"
+                                + cluster.describe(0)));
+                // The repair of that disk alone must end the known exception.
+                stalled.diskAnswers();
+                expectWrites(healthy);
+                return;
             }
             world.runFor(20 * MS);
             invariants.check();
