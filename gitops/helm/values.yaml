@@ -134,6 +134,8 @@ restore:
   # A file of the claim, in place of the newest.
   file:
   claim: backup
+  # In place of backup.resources, for example to request `ephemeral-storage: 9Gi` for the temporary file.
+  resources: {}
 
 monitoring:
   # PodMonitor, alerts and Grafana's dashboard. Needs the Prometheus operator.

@@ -46,6 +46,7 @@ spec:
             - {name: backup, mountPath: /backup, readOnly: true}
             - {name: tmp, mountPath: /tmp}
           resources:
+            # no ephemeral-storage: the Job must run on any node, and sorts in memory where the disk is short
             requests: {cpu: 50m, memory: 96Mi}
             limits: {memory: 256Mi}
       volumes:

@@ -40,7 +40,7 @@ spec:
       envFrom: [{secretRef: {name: {{ quote . }}}}]
       {{- end }}
       securityContext: {{ include "ashlar.containerSecurity" . }}
-      resources: {{ $backup.resources | default (fromYaml "{requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 256Mi}}") | toJson }}
+      resources: {{ $restore.resources | default $backup.resources | default (fromYaml "{requests: {cpu: 50m, memory: 96Mi}, limits: {memory: 256Mi}}") | toJson }}
       volumeMounts:
         - name: backup
           mountPath: /backup

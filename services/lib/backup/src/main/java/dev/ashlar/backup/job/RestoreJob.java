@@ -91,7 +91,7 @@ final class RestoreJob {
                 stores,
                 chosen.file(),
                 chosen.contents(),
-                new Restore.Options(resumes, settings.separatesApis(), settings.timeout(), settings.sortDirectory()),
+                new Restore.Options(resumes, settings.separatesApis(), settings.timeout(), sortDirectory()),
                 note -> System.out.println("restore: " + note));
         // The mark describes the cluster that contains it.
         restore.skip(Contents.RESTORE_MARK);
@@ -111,6 +111,17 @@ final class RestoreJob {
             throw new RefusedException(String.join("; ", result.conflicts())
                     + ". Nothing was overwritten, and everything else was restored.");
         }
+    }
+
+    private Optional<Path> sortDirectory() {
+        Optional<Path> directory = settings.sortDirectory();
+        if (directory.isEmpty() || SortSpace.suffices(directory.get())) {
+            return directory;
+        }
+        System.out.println("restore: sorting only in memory, which makes a large restore slower: " + directory.get()
+                + " (ASHLAR_SORT_DIR) is missing, or a temporary file could leave less than "
+                + SortSpace.FREE_PERCENT_MIN + " % of its disk free");
+        return Optional.empty();
     }
 
     /** The file with which an earlier attempt began. */

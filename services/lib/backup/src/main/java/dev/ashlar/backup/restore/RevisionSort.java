@@ -27,7 +27,7 @@ import dev.ashlar.common.Limits;
  * <p>The order matters only for speed. When the temporary file is at its limit, or cannot be written, the rows so far are
  * passed on and the sort begins again. Memory: one run, and a buffer for each run in the file. Not thread-safe.
  */
-final class RevisionSort implements AutoCloseable {
+public final class RevisionSort implements AutoCloseable {
     static final int RUN_BYTES = 16 << 20;
     private static final long FILE_BYTES_MAX = 8L << 30;
     private static final int BUFFER_BYTES = 32 << 10;
@@ -59,10 +59,15 @@ final class RevisionSort implements AutoCloseable {
         this.fileBytesMax = directory.map(RevisionSort::spaceIn).orElse(0L);
     }
 
+    /** The limit of the temporary file on a disk with so much free space. */
+    public static long fileBytesMax(long freeBytes) {
+        return Math.min(FILE_BYTES_MAX, freeBytes / 2);
+    }
+
     private static long spaceIn(Path directory) {
         try {
             FileStore disk = Files.getFileStore(directory);
-            return disk.type().equals("tmpfs") ? 0 : Math.min(FILE_BYTES_MAX, disk.getUsableSpace() / 2);
+            return disk.type().equals("tmpfs") ? 0 : fileBytesMax(disk.getUsableSpace());
         } catch (IOException unusable) {
             return 0;
         }

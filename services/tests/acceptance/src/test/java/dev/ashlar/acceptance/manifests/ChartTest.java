@@ -129,6 +129,18 @@ class ChartTest {
     }
 
     @Test
+    void jobsCanDifferInTheirResources() throws Exception {
+        String values = "{backup: {enabled: true, resources: {limits: {memory: 1Gi}}}, restore: {enabled: true, OWN}}";
+
+        Rendering shared = helm(values.replace(", OWN", ""));
+        Rendering own = helm(values.replace("OWN", "resources: {requests: {ephemeral-storage: 9Gi}}"));
+
+        assertThat(shared.only("Job/restore").findValue("limits")).hasToString("{\"memory\":\"1Gi\"}");
+        assertThat(own.only("Job/restore").findValue("requests")).hasToString("{\"ephemeral-storage\":\"9Gi\"}");
+        assertThat(own.only("CronJob/backup")).isEqualTo(shared.only("CronJob/backup"));
+    }
+
+    @Test
     void jobsWithoutOptionsEqualThoseOfTheEnvironmentRecovery() throws Exception {
         assertSame(
                 helm("{zoneSpread: true, backup: {enabled: true}, restore: {enabled: true}}"),
