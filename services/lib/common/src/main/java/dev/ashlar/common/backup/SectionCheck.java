@@ -2,7 +2,6 @@ package dev.ashlar.common.backup;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,7 +21,7 @@ final class SectionCheck {
 
     private final int shard;
     private final Depth depth;
-    private final MessageDigest digest = Sha256.digest();
+    private final BackgroundHash digest = new BackgroundHash();
     private boolean begun;
     private long revision;
     private long items;
@@ -53,7 +52,7 @@ final class SectionCheck {
             case Frame.ITEMS -> {
                 List<BackupItem> read = depth == Depth.FRAMES ? List.of() : ItemCodec.read(frame);
                 if (depth == Depth.HASH) {
-                    digest.update(frame.bytes(), 0, frame.length());
+                    digest.update(frame);
                 }
                 for (BackupItem item : read) {
                     count(item);
