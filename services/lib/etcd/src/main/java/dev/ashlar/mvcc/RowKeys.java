@@ -191,6 +191,10 @@ public final class RowKeys {
         return row.length == PREFIX_BYTES + PLACE_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == CHANGE;
     }
 
+    public static boolean isOlder(byte[] row) {
+        return row.length >= PREFIX_BYTES && row[0] == KEYSPACES && row[PREFIX_BYTES - 1] == OLDER;
+    }
+
     public static int keyspaceOfChange(byte[] row) {
         return ByteBuffer.wrap(row).getInt(1);
     }

@@ -54,7 +54,7 @@ public final class RowCache {
     /** Returns a row of a state, which is empty if it does not exist; null when that is not cached. */
     @SuppressWarnings("NullableOptional") // Three outcomes, on the path of every write.
     synchronized Optional<byte[]> get(int state, byte[] key) {
-        int place = find(tag(state, key), key);
+        int place = isCacheable(key) ? find(tag(state, key), key) : -1;
         if (place < 0) {
             return null;
         }
@@ -71,7 +71,7 @@ public final class RowCache {
 
     /** Caches a row that was read from the database. */
     synchronized void read(int state, byte[] key, Optional<byte[]> row) {
-        if (LENGTHS_BYTES + key.length <= PLACE_BYTES) {
+        if (isCacheable(key)) {
             long tag = tag(state, key);
             int place = find(tag, key);
             if (place < 0) {
@@ -84,11 +84,19 @@ public final class RowCache {
 
     /** Must be called with every change of a row. Rows that nobody has read are not cached. */
     void changed(int state, byte[] key, Optional<byte[]> row) {
+        if (!isCacheable(key)) {
+            return;
+        }
         long tag = tag(state, key);
         // Most changed rows are not cached. A miss needs no lock: another thread can evict this key, but never add it.
         if (find(tag, key) >= 0) {
             replace(tag, key, row);
         }
+    }
+
+    /** Changes and older versions are rarely read twice, and each lookup here is likely to miss the processor's cache. */
+    private static boolean isCacheable(byte[] key) {
+        return LENGTHS_BYTES + key.length <= PLACE_BYTES && !RowKeys.isChange(key) && !RowKeys.isOlder(key);
     }
 
     private synchronized void replace(long tag, byte[] key, Optional<byte[]> row) {
