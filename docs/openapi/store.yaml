@@ -261,6 +261,11 @@ paths:
         in: query
         schema:
           $ref: "#/components/schemas/Flag"
+      - name: restore
+        in: query
+        description: Also lists keys that a restore has closed
+        schema:
+          $ref: "#/components/schemas/Flag"
       responses:
         "200":
           description: A page
@@ -1721,6 +1726,11 @@ paths:
           $ref: "#/components/schemas/Flag"
       - name: reverse
         in: query
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: restore
+        in: query
+        description: Also lists keys that a restore has closed
         schema:
           $ref: "#/components/schemas/Flag"
       responses:

@@ -134,6 +134,7 @@ paths:
         - {name: cursor, in: query, description: The cursor of the previous page, schema: {$ref: '#/components/schemas/Cursor'}}
         - {name: keys_only, in: query, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: reverse, in: query, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: restore, in: query, description: Also lists keys that a restore has closed, schema: {$ref: '#/components/schemas/Flag'}}
       responses:
         '200':
           description: A page
