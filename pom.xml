@@ -47,8 +47,10 @@
 
     <!-- In half a minute the second compiler takes more time than it gives back. Modules that compute for longer ask for it. -->
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
+    <!-- Huge pages save page faults, which are slow in a virtual machine. Only Linux has the option. Also in .mvn/jvm.config. -->
+    <test.jvm.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm.pages>
     <!-- MicroRaft's own logging is per message; tests stay readable without it. JDK 25 needs the add-opens for Quarkus' test class loaders. -->
-    <test.jvm.args>-ea -da:io.microraft... -Xmx1g -XX:+UseSerialGC ${test.jvm.compiler} --add-opens java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dquarkus.devservices.enabled=false</test.jvm.args>
+    <test.jvm.args>-ea -da:io.microraft... -Xmx1g -XX:+UseSerialGC ${test.jvm.compiler} ${test.jvm.pages} --add-opens java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dquarkus.devservices.enabled=false</test.jvm.args>
   </properties>
 
   <dependencyManagement>

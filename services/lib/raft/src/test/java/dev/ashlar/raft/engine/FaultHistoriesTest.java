@@ -25,7 +25,7 @@ class FaultHistoriesTest {
 
     private static final Consumer<SimCluster> NOTHING = cluster -> {};
 
-    @TempDir
+    @TempDir(factory = SimDisks.class)
     private Path directory;
 
     @Test

@@ -27,7 +27,7 @@ class MemberHistoriesTest {
     private static final int HISTORIES = Integer.getInteger("ashlar.sim.histories", 100);
     private static final long FIRST_SEED = Long.getLong("ashlar.sim.seed", 1);
 
-    @TempDir
+    @TempDir(factory = SimDisks.class)
     private Path directory;
 
     @Test
