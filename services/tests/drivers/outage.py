@@ -31,6 +31,10 @@ TIMEOUT_S = 7200  # of a load, a backup or a restore
 Figures = Iterator[tuple[str, float]]
 
 
+class LeaderMoved(Exception):
+    """The signal would have reached a follower."""
+
+
 def timed(action: Callable[[], object]) -> float:
     began = time.monotonic()
     action()
@@ -103,15 +107,26 @@ class Outage:
             yield f"{phase}: peak of the command line, MiB", self.command_line.ru_maxrss / 1024
 
     def signal_leader(self, sent: signal.Signals) -> Any:
+        for _ in range(3):
+            if seen := self.signal_stable_leader(sent):
+                return seen
+        sys.exit("The leadership keeps moving, so no failover was measured.")
+
+    def signal_stable_leader(self, sent: signal.Signals) -> Any:
+        """None if the leadership moves before the signal, as it does when the preferred leader has returned."""
         leader = int(self.run("leader"))
         pid = self.cluster.pid(leader)
 
         def fault() -> None:
+            if int(self.run("leader")) != leader:
+                raise LeaderMoved
             os.kill(pid, sent)
             time.sleep(5)
 
         try:
             seen = self.probed(fault, without=leader)
+        except LeaderMoved:
+            return None
         finally:
             if sent == signal.SIGSTOP:
                 os.kill(pid, signal.SIGCONT)
