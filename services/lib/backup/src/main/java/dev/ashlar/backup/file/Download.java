@@ -2,6 +2,7 @@ package dev.ashlar.backup.file;
 
 import java.io.BufferedOutputStream;
 import java.io.FilterInputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,7 +24,7 @@ public final class Download {
     /** Asks for each value once. Older stores ignore the parameter. */
     private static final String PATH = "/v1/backup?compact=true";
 
-    private static final int BUFFER_BYTES = 64 << 10;
+    private static final int BUFFER_BYTES = 1 << 20;
 
     private Download() {}
 
@@ -62,11 +63,34 @@ public final class Download {
     /** Writes a backup to a file and syncs it. The caller renames or deletes the file, also after a failure. */
     public static Contents toPart(Path part, ApiClient stores, ExcludedKeyspaces excluded, Progress progress)
             throws IOException, InterruptedException {
-        try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING);
-                SteadySync out = new SteadySync(Channels.newOutputStream(channel), () -> channel.force(false))) {
-            Contents contents = to(new BufferedOutputStream(out, BUFFER_BYTES), stores, excluded, progress);
+        try (FileChannel channel = FileChannel.open(part, CREATE, WRITE, TRUNCATE_EXISTING)) {
+            Contents contents =
+                    to(new BufferedOutputStream(new SteadySync(channel), BUFFER_BYTES), stores, excluded, progress);
             channel.force(true);
             return contents;
+        }
+    }
+
+    /** Syncs a file as it grows. One large sync at the end would delay the Raft log of a store on the same disk. */
+    private static final class SteadySync extends FilterOutputStream {
+        private static final int SYNC_BYTES = 4 << 20;
+
+        private final FileChannel file;
+        private long unsyncedBytes;
+
+        SteadySync(FileChannel file) {
+            super(Channels.newOutputStream(file));
+            this.file = file;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            out.write(bytes, offset, length);
+            unsyncedBytes += length;
+            if (unsyncedBytes >= SYNC_BYTES) {
+                file.force(false);
+                unsyncedBytes = 0;
+            }
         }
     }
 
