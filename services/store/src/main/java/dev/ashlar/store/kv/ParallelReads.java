@@ -18,12 +18,9 @@ final class ParallelReads implements AutoCloseable {
     static final int THREADS = 8;
 
     /** More than a read from the page cache takes, and less than one from an SSD. */
-    private static final long SLOW_READ_NANOS = 80_000;
+    private static final long SLOW_READ_NANOS = 30_000;
 
-    /** A read is also slow when its thread was preempted, so a few slow reads say nothing about the disk. */
-    static final int SLOW_READS_MIN = 4;
-
-    private static final int READS_PER_SLOW_READ = 8;
+    private static final long GRACE_NANOS = 1_000_000;
 
     private final LongSupplier nanoTime;
     /** Null until reads are slow. */
@@ -41,11 +38,10 @@ final class ParallelReads implements AutoCloseable {
     /** Returns the values in the order of their keys. No read outlasts the call, so the caller may close its view. */
     <K, V> List<V> all(List<K> keys, Read<K, V> read) throws IOException {
         List<V> values = new ArrayList<>(keys.size());
-        int slowReads = 0;
-        while (values.size() < keys.size() && slowReads < SLOW_READS_MIN + values.size() / READS_PER_SLOW_READ) {
-            long beganNanos = nanoTime.getAsLong();
+        long dueNanos = nanoTime.getAsLong() + GRACE_NANOS;
+        while (values.size() < keys.size() && nanoTime.getAsLong() - dueNanos < 0) {
             values.add(read.of(keys.get(values.size())));
-            slowReads += nanoTime.getAsLong() - beganNanos > SLOW_READ_NANOS ? 1 : 0;
+            dueNanos += SLOW_READ_NANOS;
         }
         List<CompletableFuture<List<V>>> slices = new ArrayList<>();
         int sliceKeys = Math.ceilDiv(keys.size() - values.size(), THREADS);

@@ -16,10 +16,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ParallelReadsTest {
-    private static final List<Integer> KEYS = IntStream.range(
-                    0, ParallelReads.SLOW_READS_MIN + 3 * ParallelReads.THREADS)
-            .boxed()
-            .toList();
+    private static final List<Integer> KEYS =
+            IntStream.rangeClosed(0, 3 * ParallelReads.THREADS).boxed().toList();
 
     private final AtomicLong nanos = new AtomicLong();
     private final ParallelReads reads = new ParallelReads(nanos::get);
@@ -35,22 +33,12 @@ class ParallelReadsTest {
     }
 
     @Test
-    void onePauseOfTheProcessStartsNoThreads() throws IOException {
-        List<Thread> threads = reads.all(KEYS, key -> {
-            nanos.addAndGet(key == 1 ? 50_000_000 : 10_000);
-            return Thread.currentThread();
-        });
-
-        assertThat(threads).containsOnly(Thread.currentThread());
-    }
-
-    @Test
     void slowReadsRunTogetherAndKeepTheirOrder() throws IOException {
         Phaser together = new Phaser(ParallelReads.THREADS);
 
         List<Integer> values = reads.all(KEYS, key -> {
             nanos.addAndGet(10_000_000);
-            if (key >= ParallelReads.SLOW_READS_MIN) {
+            if (key > 0) {
                 together.arriveAndAwaitAdvance();
             }
             return key;
@@ -66,7 +54,7 @@ class ParallelReadsTest {
 
         assertThatThrownBy(() -> reads.all(KEYS, key -> {
                     nanos.addAndGet(10_000_000);
-                    if (key == ParallelReads.SLOW_READS_MIN + 2) {
+                    if (key == 3) {
                         throw failure;
                     }
                     return done.incrementAndGet();
