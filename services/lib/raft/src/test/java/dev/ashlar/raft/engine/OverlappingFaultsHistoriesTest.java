@@ -14,7 +14,7 @@ class OverlappingFaultsHistoriesTest {
     private static final long FIRST_SEED = Long.getLong("ashlar.sim.seed", 1);
 
     @Test
-    void nothingIsLostAndAMajorityWrites(@TempDir Path directory) throws IOException {
+    void nothingIsLostAndAMajorityWrites(@TempDir(factory = SimDisks.class) Path directory) throws IOException {
         for (int played = 1; played <= HISTORIES; played++) {
             Path place = directory.resolve("history-" + played);
             new OverlappingFaultsHistory(FIRST_SEED + played - 1, place).play();
