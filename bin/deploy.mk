@@ -12,7 +12,7 @@ BASE_NATIVE_IMAGE ?= quay.io/quarkus/ubi9-quarkus-micro-image:2.0
 comma := ,
 GRAALVM_HOME ?=
 NATIVE ?=
-# -O level of the builder: b builds fast and runs slower (CI), 2 is its default and what is shipped
+# -O level of the builder; bin/native has the defaults. b builds fast and runs slower (CI)
 NATIVE_LEVEL ?=
 # -march of the builder; bin/native has the defaults
 NATIVE_MARCH ?=

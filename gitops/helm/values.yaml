@@ -134,7 +134,8 @@ restore:
   # A file of the claim, in place of the newest.
   file:
   claim: backup
-  # In place of backup.resources, for example to request `ephemeral-storage: 9Gi` for the temporary file.
+  # In place of backup.resources, as a whole. To reserve space for the temporary file:
+  # {requests: {cpu: 50m, memory: 96Mi, ephemeral-storage: 9Gi}, limits: {memory: 256Mi}}
   resources: {}
 
 monitoring:
