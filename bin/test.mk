@@ -25,7 +25,7 @@ test-all: jdk
 # Two modules at a time. The acceptance tests are only compiled here, with the quality gates.
 test-modules: jdk
 	$(CLEAR_REPORTS)
-	$(MVN) -T2 verify -Dacceptance.skip=true -Dashlar.sim.dir=$(HISTORIES_DIR)
+	$(MVN) -T2 verify -Dacceptance.skip=true -Dsim.dir=$(HISTORIES_DIR)
 	@mkdir -p target && touch $(STAMP)
 
 test-acceptance: build
@@ -90,7 +90,7 @@ HISTORIES_DIR ?= $(shell [ "$$(df -k --output=avail /dev/shm 2>/dev/null | tail 
 # Groups whose members change under faults, groups under overlapping faults, and twice as many histories of what the coordinators decide.
 test-histories: jdk
 	$(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am -Dtest=MemberHistoriesTest,OverlappingFaultsHistoriesTest,SeededHistoriesTest \
-	  "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dashlar.sim.dir=$(HISTORIES_DIR) \
+	  "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dsim.dir=$(HISTORIES_DIR) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.sim.histories=$(HISTORIES) -Dashlar.sim.seed=$(HISTORIES_SEED) \
 	  -Dsim.histories=$$((2 * $(HISTORIES)))
 

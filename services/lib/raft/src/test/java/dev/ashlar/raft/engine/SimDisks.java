@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDirFactory;
 final class SimDisks implements TempDirFactory {
     @Override
     public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
-        String parent = System.getProperty("ashlar.sim.dir", System.getProperty("java.io.tmpdir"));
+        String parent = System.getProperty("sim.dir", System.getProperty("java.io.tmpdir"));
         return Files.createTempDirectory(Path.of(parent), "ashlar-sim-");
     }
 }
