@@ -142,14 +142,8 @@ final class OverlappingFaultsHistory {
         long submitted = cluster.submittedCount();
         for (long ms = 0; !cluster.hasAcknowledgedAfter(0, submitted); ms += 20) {
             if (ms >= WRITES_RESUME_MS) {
-                SimNode stalled = SimMissedPromotion.stalledLeader(cluster, healthy)
-                        .orElseThrow(() -> new AssertionError("no write although "
-                                + healthy.stream().map(node -> node.id).toList() + " are healthy:"
-                                + cluster.describe(0)));
-                // The repair of that disk alone must end the known exception.
-                stalled.diskAnswers();
-                expectWrites(healthy);
-                return;
+                throw new AssertionError("no write although "
+                        + healthy.stream().map(node -> node.id).toList() + " are healthy:" + cluster.describe(0));
             }
             world.runFor(20 * MS);
             invariants.check();
