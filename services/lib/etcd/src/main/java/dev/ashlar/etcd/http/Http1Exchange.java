@@ -1,7 +1,6 @@
 package dev.ashlar.etcd.http;
 
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 
@@ -86,10 +85,7 @@ final class Http1Exchange implements Exchange {
 
     @Override
     public Origin origin() {
-        return Origin.of(
-                request.remoteAddress().hostAddress(),
-                request.isSSL() ? Optional.of(request.sslSession()) : Optional.empty(),
-                header("host"));
+        return Origin.of(request.remoteAddress().hostAddress(), CertificateNames.of(channel), header("host"));
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.ashlar.etcd.http;
 
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -94,7 +93,7 @@ public final class HttpPort {
             String address = base.remoteAddress().hostAddress();
             Http2Connection connection = new Http2Connection(
                     base.getContext()::dispatch,
-                    authority -> Origin.of(address, Optional.ofNullable(base.sslSession()), authority),
+                    authority -> Origin.of(address, CertificateNames.of(pipeline.channel()), authority),
                     budget,
                     handler);
             pipeline.replace(DECODER, null, connection);

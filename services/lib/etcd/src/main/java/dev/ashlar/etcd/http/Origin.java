@@ -3,7 +3,6 @@ package dev.ashlar.etcd.http;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLSession;
 
 import io.vertx.core.net.HostAndPort;
 
@@ -11,10 +10,10 @@ import io.vertx.core.net.HostAndPort;
  * The two ends of a request.
  *
  * @param address address of the client
- * @param session TLS session; empty without TLS
+ * @param certificateName common name in the client's certificate, or an empty string; absent without TLS
  * @param url base URL that the client has used, such as {@code http://store:2379}. Its authority may be empty or invalid
  */
-public record Origin(String address, Optional<SSLSession> session, String url) {
+public record Origin(String address, Optional<String> certificateName, String url) {
     /**
      * The first endpoint in an authority. etcd ignores the authority, so its clients send more than a host and a port: gRPC's C
      * core sends {@code a:1,b:2}, the Go client 3.4 {@code http://a:1}, and 3.5.0 {@code #initially=[http://a:1;http://b:2]}.
@@ -24,11 +23,11 @@ public record Origin(String address, Optional<SSLSession> session, String url) {
     private static final String GO_LIST = "#initially=[";
 
     /** @param named the authority as the request has it; empty when it has none */
-    static Origin of(String address, Optional<SSLSession> session, String named) {
+    static Origin of(String address, Optional<String> certificateName, String named) {
         boolean isGoList = named.startsWith(GO_LIST) && named.endsWith("]");
         Matcher first = ENDPOINT.matcher(isGoList ? named.substring(GO_LIST.length(), named.length() - 1) : named);
         String authority = first.matches() ? first.group(1) : named;
-        return new Origin(address, session, (session.isPresent() ? "https://" : "http://") + authority);
+        return new Origin(address, certificateName, (certificateName.isPresent() ? "https://" : "http://") + authority);
     }
 
     /** The authority of a {@link #url}. */

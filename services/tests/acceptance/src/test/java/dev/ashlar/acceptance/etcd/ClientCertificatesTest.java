@@ -10,6 +10,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -48,6 +50,10 @@ class ClientCertificatesTest {
             cluster.await("the first put", () -> put(shop, "shop/cart").contains(DONE));
 
             assertThat(put(shop, "other")).contains(DENIED);
+            for (HttpClient.Version version : HttpClient.Version.values()) {
+                assertThat(putsOnOneConnection(shop, version, "shop/cart", "other", "shop/cart"))
+                        .containsExactly(200, 403, 200);
+            }
             assertThat(put(Optional.empty(), "shop/cart")).contains("invalid auth token");
             for (String withoutToken : new String[] {"unknown", "peer"}) {
                 assertThat(put(Optional.of(Secrets.certificate(secrets.clients(), withoutToken)), "shop/cart"))
@@ -133,13 +139,32 @@ class ClientCertificatesTest {
         return call(certificate, "kv/put", "{'key':'" + base64(key) + "'}");
     }
 
-    private String call(Optional<Path> certificate, String path, String json) {
-        HttpRequest request = HttpRequest.newBuilder(
-                        URI.create("https://127.0.0.1:" + store.etcdPort() + "/v3/" + path))
-                .POST(BodyPublishers.ofString(json.replace('\'', '"')))
-                .build();
+    private List<Integer> putsOnOneConnection(Optional<Path> certificate, HttpClient.Version version, String... keys)
+            throws Exception {
+        List<Integer> statuses = new ArrayList<>();
         try (HttpClient client = TlsFiles.client(TlsFiles.context(secrets.certs(), certificate))) {
-            return client.send(request, BodyHandlers.ofString()).body();
+            for (String key : keys) {
+                var response = client.send(
+                        request("kv/put", "{'key':'" + base64(key) + "'}")
+                                .version(version)
+                                .build(),
+                        BodyHandlers.ofString());
+                assertThat(response.version()).isEqualTo(version);
+                statuses.add(response.statusCode());
+            }
+        }
+        return statuses;
+    }
+
+    private HttpRequest.Builder request(String path, String json) {
+        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + store.etcdPort() + "/v3/" + path))
+                .POST(BodyPublishers.ofString(json.replace('\'', '"')));
+    }
+
+    private String call(Optional<Path> certificate, String path, String json) {
+        try (HttpClient client = TlsFiles.client(TlsFiles.context(secrets.certs(), certificate))) {
+            return client.send(request(path, json).build(), BodyHandlers.ofString())
+                    .body();
         } catch (IOException refused) {
             return NO_HANDSHAKE;
         } catch (GeneralSecurityException | InterruptedException e) {

@@ -1,4 +1,4 @@
-package dev.ashlar.etcd.server;
+package dev.ashlar.etcd.http;
 
 import javax.security.auth.x500.X500Principal;
 
@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-class CallersTest {
+class CertificateNamesTest {
     @Test
     void theCommonNameCountsWhereverItStands() {
         assertThat(commonName("CN=shop")).isEqualTo("shop");
@@ -21,6 +21,6 @@ class CallersTest {
     }
 
     private static String commonName(String subject) {
-        return Callers.commonName(new X500Principal(subject));
+        return CertificateNames.commonName(new X500Principal(subject));
     }
 }
