@@ -36,12 +36,7 @@ public final class ShardExport {
      * @param servesEtcd whether clients of etcd's API may have read the keys. Otherwise the keyspace {@code default} is left
      *     out while they have written nothing, so that the backup fits any number of shards
      */
-    public record Form(boolean compact, boolean servesEtcd, ExcludedKeyspaces excluded) {
-        /** The form of a complete backup. */
-        public Form(boolean compact, boolean servesEtcd) {
-            this(compact, servesEtcd, ExcludedKeyspaces.NONE);
-        }
-    }
+    public record Form(boolean compact, boolean servesEtcd, ExcludedKeyspaces excluded) {}
 
     /** Writes the section of a shard. */
     public static ShardSummary write(KvView view, int shard, Form form, OutputStream out) throws IOException {

@@ -14,6 +14,7 @@ import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.LogEntry;
 import dev.ashlar.raft.state.RocksResources;
@@ -49,7 +50,8 @@ class ShardExportTest {
             ByteArrayOutputStream file = new ByteArrayOutputStream();
             BackupWriter backup = new BackupWriter(file, new BackupHeader("cluster", 1, "test", 1));
             try (KvView view = shard.reader().view()) {
-                backup.shard(out -> ShardExport.write(view, 0, new ShardExport.Form(false, false), out));
+                backup.shard(out ->
+                        ShardExport.write(view, 0, new ShardExport.Form(false, false, ExcludedKeyspaces.NONE), out));
             }
             backup.finish();
             List<BackupItem> items = new BackupReader(new ByteArrayInputStream(file.toByteArray())).next();

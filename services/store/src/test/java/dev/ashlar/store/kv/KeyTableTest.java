@@ -24,6 +24,7 @@ import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.BackupWriter;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.CompactionRequest;
@@ -405,16 +406,17 @@ class KeyTableTest {
     void aCompactBackupHasEachValueOnceAndTheSameItems() throws IOException {
         kv.one(KvFixture.put("a", "x".repeat(100_000)));
         kv.one(KvFixture.put("c", "expires", Precondition.NONE, 5_000));
-        assertThat(backup(new ShardExport.Form(false, false), new ArrayList<>()))
+        assertThat(backup(new ShardExport.Form(false, false, ExcludedKeyspaces.NONE), new ArrayList<>()))
                 .as("etcd's API was never served")
                 .noneMatch(BackupItem::isOfKeyspace);
-        assertThat(backup(new ShardExport.Form(false, true), new ArrayList<>())).anyMatch(BackupItem::isOfKeyspace);
+        assertThat(backup(new ShardExport.Form(false, true, ExcludedKeyspaces.NONE), new ArrayList<>()))
+                .anyMatch(BackupItem::isOfKeyspace);
         kv.etcd(command().setPut(put("b", 100_000)));
         kv.etcd(command().setPut(put("", 1).setKey(ByteString.copyFrom(new byte[] {'b', -1}))));
         List<Integer> sizes = new ArrayList<>();
 
-        List<BackupItem> plain = backup(new ShardExport.Form(false, false), sizes);
-        List<BackupItem> compact = backup(new ShardExport.Form(true, false), sizes);
+        List<BackupItem> plain = backup(new ShardExport.Form(false, false, ExcludedKeyspaces.NONE), sizes);
+        List<BackupItem> compact = backup(new ShardExport.Form(true, false, ExcludedKeyspaces.NONE), sizes);
 
         assertThat(plain).hasSize(7);
         assertThat(compact.stream()
@@ -430,7 +432,7 @@ class KeyTableTest {
     @Test
     void keysThatOnlyHttpHasWrittenKeepTheirRevisionsInARestore() throws IOException {
         kv.apply(KvFixture.put("k", "1"), KvFixture.put("k", "2"));
-        List<BackupItem> items = backup(new ShardExport.Form(true, true), new ArrayList<>());
+        List<BackupItem> items = backup(new ShardExport.Form(true, true, ExcludedKeyspaces.NONE), new ArrayList<>());
         assertThat(items.getLast().value()).isEqualTo(EtcdRow.httpOnlyEnd(kv.etcdRevision()));
 
         try (KvFixture restored = new KvFixture()) {
@@ -467,8 +469,8 @@ class KeyTableTest {
         kv.nowMs += 7_000;
         kv.etcd(command().setPut(put("key-1-large", Limits.VALUE_BYTES_MAX + 1)));
 
-        List<BackupItem> plain = backup(new ShardExport.Form(false, true), new ArrayList<>());
-        List<BackupItem> compact = backup(new ShardExport.Form(true, true), new ArrayList<>());
+        List<BackupItem> plain = backup(new ShardExport.Form(false, true, ExcludedKeyspaces.NONE), new ArrayList<>());
+        List<BackupItem> compact = backup(new ShardExport.Form(true, true, ExcludedKeyspaces.NONE), new ArrayList<>());
 
         compact.sort(Comparator.comparing(BackupItem::isOfKeyspace));
         assertThat(compact)

@@ -7,6 +7,7 @@ import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.store.backup.ShardExport;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,7 +27,11 @@ class KvViewTest {
             PerfContext ofThisThread = any.getPerfContext();
 
             try (KvView view = kv.shard.reader().view()) {
-                ShardExport.write(view, 0, new ShardExport.Form(true, true), OutputStream.nullOutputStream());
+                ShardExport.write(
+                        view,
+                        0,
+                        new ShardExport.Form(true, true, ExcludedKeyspaces.NONE),
+                        OutputStream.nullOutputStream());
             }
             ofThisThread.reset();
             for (int i = 0; i < KEYS; i++) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.CopyPosition;
@@ -223,7 +224,7 @@ class ShardKeysTest {
     private String backUp() throws IOException {
         ByteArrayOutputStream section = new ByteArrayOutputStream();
         try (KvView view = kv.shard.reader().view()) {
-            ShardExport.write(view, 0, new ShardExport.Form(false, false), section);
+            ShardExport.write(view, 0, new ShardExport.Form(false, false, ExcludedKeyspaces.NONE), section);
         }
         return section.toString(StandardCharsets.ISO_8859_1);
     }
