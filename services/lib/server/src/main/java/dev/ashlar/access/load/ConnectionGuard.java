@@ -10,6 +10,7 @@ import java.util.function.BiConsumer;
 
 import io.netty.bootstrap.ChannelInitializerExtension;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -39,6 +40,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionGuard.class);
     private static final String SETTING = "ASHLAR_CONNECTIONS_PER_CLIENT_MAX";
     private static final String DECODER = "httpDecoder";
+    private static final int HTTP2_PREFACE_BYTES = 24;
     private static final long LOOK_MS = 5_000;
     private static final long HEAD_NANOS_MAX = 10_000_000_000L;
     private static final long BODY_NANOS_MAX = 30_000_000_000L;
@@ -170,9 +172,18 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                 if (!heads.watching && context.pipeline().context(DECODER) != null) {
                     heads.watching = true;
                     context.pipeline().addAfter(DECODER, "ashlar-heads", heads);
+                    context.pipeline().addAfter(DECODER, "ashlar-bodies", new UnpooledBodies());
                 }
                 if (heads.watching && !heads.inBody && heads.headSinceNanos == 0) {
                     heads.headSinceNanos = System.nanoTime() | 1; // never 0
+                }
+                if (!heads.watching && bytes - part.readableBytes() < HTTP2_PREFACE_BYTES) {
+                    // A port that detects HTTP/2 adds its decoder during this read, when UnpooledBodies is not there
+                    // yet.
+                    ByteBuf copy = Unpooled.copiedBuffer(part);
+                    part.release();
+                    context.fireChannelRead(copy);
+                    return;
                 }
             }
             context.fireChannelRead(message);

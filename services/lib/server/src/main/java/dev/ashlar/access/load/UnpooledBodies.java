@@ -1,0 +1,30 @@
+package dev.ashlar.access.load;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpContent;
+import io.vertx.core.net.impl.VertxHandler;
+
+/**
+ * Copies request bodies out of pooled memory as they leave the HTTP decoder. Vert.x 4.5 discards the requests that follow
+ * one without keep-alive, and does not release their buffers. For all other requests, this copy replaces its own.
+ */
+final class UnpooledBodies extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        context.fireChannelRead(message instanceof HttpContent part ? unpooled(part) : message);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a copy is equal, too
+    private static HttpContent unpooled(HttpContent part) {
+        ByteBuf original = part.content();
+        ByteBuf safe = VertxHandler.safeBuffer(original);
+        if (safe == original) {
+            return part;
+        }
+        HttpContent copy = part.replace(safe);
+        copy.setDecoderResult(part.decoderResult());
+        return copy;
+    }
+}
