@@ -233,7 +233,8 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     @Override
     public boolean isLeaderSilent() {
-        return failover.isLeaderSilent();
+        // An engine that a full disk blocks reads no heartbeats, so their absence says nothing about the leader.
+        return !engine.blocked() && failover.isLeaderSilent();
     }
 
     /** While a full disk blocks the engine, followers may have applied entries that this state has not written. */

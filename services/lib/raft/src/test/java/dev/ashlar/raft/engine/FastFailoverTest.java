@@ -56,6 +56,18 @@ class FastFailoverTest extends SimScenarioTest {
     }
 
     @Test
+    void aFollowerNoticesAFrozenLeaderLongBeforeTheElection() {
+        start(3);
+        msUntilAWrite();
+        assertThat(b.group(0).isLeaderSilent()).isFalse();
+
+        a.pause();
+        cluster.world.runFor(SECOND / 2);
+
+        assertThat(b.group(0).isLeaderSilent()).isTrue();
+    }
+
+    @Test
     void aLiveLeaderThatRefusesConnectionsServesNoStaleRead() {
         start(3);
         msUntilAWrite();

@@ -28,6 +28,23 @@ class FullDiskOfAStateTest extends SimClusterTest {
         cluster.checkConverged();
     }
 
+    /** Regression: the store held its forwarded requests behind one slow request to a healthy leader. */
+    @Test
+    void aFollowerThatReadsNoHeartbeatsDoesNotTakeItsLeaderForSilent() {
+        cluster = new SimCluster(8, 3, 1, 1_000, directory);
+        cluster.startAll();
+        cluster.world.runFor(4 * SECOND);
+        SimNode leader = cluster.leader(0).orElseThrow();
+        SimNode follower = cluster.node(cluster.others(leader).iterator().next());
+
+        follower.state(0).diskFull(true);
+        cluster.submit(0);
+        cluster.world.runFor(SECOND);
+
+        assertThat(follower.engine().blocked()).as("setup").isTrue();
+        assertThat(follower.group(0).isLeaderSilent()).isFalse();
+    }
+
     @Test
     void aLeaderAnswersNoReadsWhileItsStateLacksCommittedEntries() {
         cluster = new SimCluster(8, 3, 1, 1_000, directory);
