@@ -26,12 +26,10 @@ final class ReservedBody implements AutoCloseable {
     private final boolean isOfWrite;
     private Optional<CompletableFuture<Reservation>> reservation = Optional.empty();
 
-    /** @param waitMs how long to wait for room; 0 counts the body at once, even beyond the budget */
-    ReservedBody(Account memory, long waitMs) {
-        this(memory, waitMs, false);
-    }
-
-    /** @param isOfWrite whether the body tells the outcome of a write. It waits only when the pool has no room */
+    /**
+     * @param waitMs how long to wait for room; 0 counts the body at once, even beyond the budget
+     * @param isOfWrite whether the body tells the outcome of a write. It waits only when the pool has no room
+     */
     ReservedBody(Account memory, long waitMs, boolean isOfWrite) {
         this.isOfWrite = isOfWrite;
         this.memory = memory;

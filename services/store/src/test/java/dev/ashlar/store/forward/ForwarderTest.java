@@ -142,12 +142,12 @@ class ForwarderTest {
         budget.defaultAccount().empty(Resource.RESPONSE_BYTES).resize(2 << 20);
         HttpClient client = vertx.createHttpClient(new HttpClientOptions().setMaxPoolSize(1));
 
-        assertThat(get(client, port, new ReservedBody(budget.peers(), 1)))
+        assertThat(get(client, port, new ReservedBody(budget.peers(), 1, false)))
                 .failsWithin(SECONDS_MAX, TimeUnit.SECONDS)
                 .withThrowableThat()
                 .withRootCauseInstanceOf(TimeoutException.class);
 
-        assertThat(get(client, port, new ReservedBody(budget.peers(), 0))
+        assertThat(get(client, port, new ReservedBody(budget.peers(), 0, false))
                         .get(SECONDS_MAX, TimeUnit.SECONDS)
                         .length())
                 .isEqualTo(1 << 20);

@@ -105,14 +105,8 @@ public record Programs(Path home) {
         return List.copyOf(command);
     }
 
-    /** As {@link #jvm}, with the runnable jar and its class loader, as the images start a service. */
-    public List<String> jvmAsShipped(Path java, Service service, List<String> more) {
-        List<String> command = javaWithOptions(java, service, more);
-        command.addAll(List.of("-jar", jar(service).toString()));
-        return List.copyOf(command);
-    }
-
-    static List<String> javaWithOptions(Path java, Service service, List<String> more) {
+    /** The start of that command line, without the program. The list is mutable. */
+    public static List<String> javaWithOptions(Path java, Service service, List<String> more) {
         List<String> command = new ArrayList<>(List.of(java.toString(), JvmFlags.heap(service)));
         command.addAll(JvmFlags.of(service));
         command.addAll(more);

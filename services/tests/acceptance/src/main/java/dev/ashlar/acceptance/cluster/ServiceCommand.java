@@ -10,9 +10,12 @@ import dev.ashlar.launch.Service;
  * Command line of a service: a JVM with the built jar, or with {@code -Dashlar.acceptance.native=true} the native
  * executable. If the requested kind is not built, that is an error; the other kind is never used instead.
  */
-final class ServiceCommand {
+public final class ServiceCommand {
     /** System property that selects native executables. */
     static final String NATIVE = "ashlar.acceptance.native";
+
+    /** Most processes of tests run only for seconds, so the optimizing compiler does not pay. */
+    private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
 
     private ServiceCommand() {}
 
@@ -23,11 +26,16 @@ final class ServiceCommand {
             command.add("-XX:+ExitOnOutOfMemoryError");
             return command;
         }
-        // Most processes of tests run only for seconds, so the optimizing compiler does not pay.
-        List<String> options = List.of("-XX:TieredStopAtLevel=1");
         return switch (start) {
-            case FAST, ALWAYS_JVM -> programs.jvm(Programs.java(), service, options);
-            case AS_SHIPPED -> programs.jvmAsShipped(Programs.java(), service, options);
+            case FAST, ALWAYS_JVM -> programs.jvm(Programs.java(), service, JVM_OPTIONS);
+            case AS_SHIPPED -> jvmAsShipped(programs, service);
         };
+    }
+
+    /** A JVM with the runnable jar and its class loader, as the images start a service. */
+    public static List<String> jvmAsShipped(Programs programs, Service service) {
+        List<String> command = Programs.javaWithOptions(Programs.java(), service, JVM_OPTIONS);
+        command.addAll(List.of("-jar", programs.jar(service).toString()));
+        return command;
     }
 }

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.acceptance.cluster.ServiceCommand;
 import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
 
@@ -103,7 +104,7 @@ public final class AshlarCli {
         List<String> command = new ArrayList<>(
                 Boolean.getBoolean("ashlar.acceptance.native")
                         ? programs.nativeCommand(Service.STORE)
-                        : programs.jvmAsShipped(Programs.java(), Service.STORE, List.of("-XX:TieredStopAtLevel=1")));
+                        : ServiceCommand.jvmAsShipped(programs, Service.STORE));
         Stream.of(arguments).map(Object::toString).forEach(command::add);
         return command;
     }
