@@ -194,22 +194,29 @@ def main(work: Path) -> None:
     parser.add_argument("--cli", help="another command for backup and restore, such as the native command line")
     parser.add_argument("--mib", type=int, default=1024, help="size of the values in the part recovery")
     parser.add_argument("--rounds", type=int, default=3, help="of each fault; the median counts")
+    parser.add_argument("--runs", type=int, default=1, help="of the parts, each on a new cluster; the median counts")
     parser.add_argument("--backup-args", default="", help="further options of `ashlar backup`")
     options = clusters.parse_options(parser, offset=8500)
     if not set(options.parts) <= set(PARTS):
         parser.error("the parts are: " + " ".join(PARTS))
+    if min(options.rounds, options.runs) < 1:
+        parser.error("--rounds and --runs must be at least 1")
     program = clusters.build_go(clusters.BENCHMARK_CLIENTS / "outage", work)
 
-    figures: dict[str, dict[str, float]] = {}
-    for system in clusters.systems(options):
+    samples: dict[str, dict[str, list[float]]] = {}
+    for system in clusters.systems(options) * options.runs:
         cluster = Ashlar(options, work / system) if system == "ashlar" else Etcd(options, work / system)
         with cluster.running():
             time.sleep(clusters.SETTLE_S)
             for part in options.parts or PARTS:
                 for name, figure in getattr(Outage(cluster, program, options), part)():
-                    figures.setdefault(name, {})[system] = round(figure, 1)
+                    samples.setdefault(name, {}).setdefault(system, []).append(figure)
                     print(f"{system}: {name}: {figure:.1f}", file=sys.stderr, flush=True)
         shutil.rmtree(cluster.folder)
+    figures = {
+        name: {system: round(statistics.median(runs), 1) for system, runs in row.items()}
+        for name, row in samples.items()
+    }
     print(f"{'':48}{'Ashlar':>9}{'etcd':>9}")
     for name, row in figures.items():
         print(f"{name:48}{row.get('ashlar', '-'):>9}{row.get('etcd', '-'):>9}")
