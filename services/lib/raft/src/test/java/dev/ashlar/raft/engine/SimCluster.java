@@ -37,7 +37,7 @@ final class SimCluster {
     private final Map<Integer, List<Long>> acknowledged = new HashMap<>();
     private final Map<Long, Member> leaderOfTerm = new HashMap<>();
     /** For each group, the number of commands that clients have seen in a state, by a read or an acknowledgement. */
-    private final Map<Integer, Integer> seen = new HashMap<>();
+    private final int[] seen;
 
     /** Like {@link #seen}, up to the last command of each scope. */
     private final int[][] seenInScope;
@@ -85,6 +85,7 @@ final class SimCluster {
     SimCluster(long seed, int nodeCount, int groupCount, int snapshotEvery, Path directory) {
         world = new SimWorld(seed);
         this.groupCount = groupCount;
+        this.seen = new int[groupCount];
         this.seenInScope = new int[groupCount][SimState.SCOPES];
         this.snapshotEvery = snapshotEvery;
         for (int i = 0; i < nodeCount; i++) {
@@ -197,11 +198,11 @@ final class SimCluster {
         for (int at = seen(group, Scope.ALL); at < commands.size(); at++) {
             seenInScope[group][SimState.scopeOf(commands.get(at))] = at + 1;
         }
-        seen.merge(group, commands.size(), Math::max);
+        seen[group] = Math.max(seen[group], commands.size());
     }
 
     private int seen(int group, int scope) {
-        return scope == Scope.ALL ? seen.getOrDefault(group, 0) : seenInScope[group][scope];
+        return scope == Scope.ALL ? seen[group] : seenInScope[group][scope];
     }
 
     /** All replicas apply the same commands in the same order, so their number says which ones a state contains. */
@@ -272,7 +273,7 @@ final class SimCluster {
     private void checkLeader(int group, SimNode node) {
         GroupStatus status = node.group(group).status();
         if (status.role() == GroupStatus.Role.LEADER) {
-            long key = (long) group << 32 | status.term();
+            long key = (long) status.term() * groupCount + group;
             Member before = leaderOfTerm.putIfAbsent(key, status.local());
             if (before != null && !before.equals(status.local())) {
                 throw new AssertionError("two leaders of group " + group + " in term " + status.term());

@@ -12,6 +12,10 @@ import org.junit.jupiter.api.io.TempDirFactory;
 final class SimDisks implements TempDirFactory {
     @Override
     public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
+        return newFolder();
+    }
+
+    static Path newFolder() throws IOException {
         String parent = System.getProperty("sim.dir", System.getProperty("java.io.tmpdir"));
         return Files.createTempDirectory(Path.of(parent), "ashlar-sim-");
     }

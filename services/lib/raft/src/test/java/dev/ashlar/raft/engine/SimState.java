@@ -237,7 +237,7 @@ final class SimState implements StateMachine {
         List<Long> held = snapshotsAreOld ? List.of() : applied();
         ByteBuffer bytes = ByteBuffer.allocate(8 + 8 * held.size()).putLong(index);
         held.forEach(bytes::putLong);
-        Path directory = Files.createTempDirectory("sim-snapshot");
+        Path directory = SimDisks.newFolder();
         return new SimSnapshot(index, directory, Files.write(directory.resolve(FILE), bytes.array()));
     }
 
