@@ -220,7 +220,8 @@ class ApiContractTest extends Contract {
                 .matches("(?s)HTTP/1\\.[01] 414.*");
         assertThat(raw("GET /v1/kv/a HTTP/1.1\r\nHost: x\r\nX: " + "h".repeat(40_000) + "\r\n\r\n"))
                 .matches("(?s)HTTP/1\\.[01] 431.*");
-        assertThat(raw("GET /v1/kv/a%zz HTTP/1.1\r\nHost: x\r\n\r\n")).startsWith("HTTP/1.1 400");
+        assertThat(raw("GET /v1/kv/a%zz HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
+                .startsWith("HTTP/1.1 400");
         assertThat(raw("\u0001\u0002garbage\r\n\r\n")).startsWith("HTTP/1.");
     }
 

@@ -10,6 +10,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,7 +170,8 @@ class S3ClientsTest {
     }
 
     private boolean exists(String server) throws IOException {
-        try (Bucket bucket = Bucket.open(S3Location.parse(server + "/bucket/").asFolder(), settings)) {
+        S3Location folder = S3Location.parse(server + "/bucket/").asFolder();
+        try (Bucket bucket = Bucket.open(folder, settings, Duration.ofMinutes(1), Duration.ofMillis(1))) {
             return bucket.exists("a.backup");
         }
     }

@@ -41,11 +41,10 @@ class LinksTest {
                 + Files.readString(Repository.ROOT.resolve("docs/code-tour.md"));
         List<String> named =
                 CLASS.matcher(page).results().map(name -> name.group(1)).toList();
+        List<Path> sources = Repository.files("services", ".java");
 
-        assertThat(named).hasSizeGreaterThan(10).allSatisfy(name -> assertThat(
-                        Repository.files("services", "/src/main/java/dev/ashlar/" + name + ".java"))
-                .as(name)
-                .isNotEmpty());
+        assertThat(named).hasSizeGreaterThan(10).allMatch(name -> sources.stream()
+                .anyMatch(source -> source.endsWith("src/main/java/dev/ashlar/" + name + ".java")));
     }
 
     private static List<Path> pages() throws IOException {
