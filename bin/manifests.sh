@@ -57,18 +57,19 @@ built_on() ( # OVERLAY [KUSTOMIZATION]: default its own
   [ -z "$entry" ] || echo "$1/${entry%/}" | sed -e :up -e 's|[^/.][^/]*/[.][.]/||' -e 't up'
 )
 
-# An overlay and those below it, from the top down.
-layers() ( # OVERLAY
+# An overlay and those below it, from the top down. With FILE, the list ends at the first overlay that has this file.
+layers() ( # OVERLAY [FILE]
   overlay=$1 depth=0
   while [ -n "$overlay" ] && [ $((depth += 1)) -le 10 ]; do
     echo "$overlay"
+    [ ! -f "$overlay/${2:-}" ] || break
     overlay=$(built_on "$overlay")
   done
 )
 
 # The file of this name that counts for an overlay: its own, or that of an overlay below it.
 stated_in() ( # OVERLAY FILE
-  layers "$1" | while read -r overlay; do [ ! -f "$overlay/$2" ] || echo "$overlay/$2"; done | sed -n 1p
+  layers "$1" "$2" | while read -r overlay; do [ ! -f "$overlay/$2" ] || echo "$overlay/$2"; done
 )
 
 # The components that one overlay names, such as `backup/s3`.
