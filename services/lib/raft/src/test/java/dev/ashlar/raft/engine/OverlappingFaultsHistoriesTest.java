@@ -24,4 +24,10 @@ class OverlappingFaultsHistoriesTest {
             }
         }
     }
+
+    @Test
+    void aSoleVoterAppendsAPromotionAndCrashesBeforeItsTermIsDurable(
+            @TempDir(factory = SimDisks.class) Path directory) {
+        new OverlappingFaultsHistory(4291, directory).play();
+    }
 }

@@ -50,8 +50,9 @@ final class SimRaftInvariants {
     private void checkCommitted(SimNode node) {
         RaftState raft = node.group(0).node().state();
         // A sole voter commits the empty first entry of its term before the sync, until which no message shows it.
+        // It may append a promotion meanwhile, so the committed members count.
         boolean early = raft.leaderState() != null
-                && raft.remoteVotingMembers().isEmpty()
+                && raft.committedGroupMembers().getVotingMembers().size() == 1
                 && !node.hasSynced(node.group(0).log().termSync());
         long index = raft.commitIndex() - (early ? 1 : 0);
         BaseLogEntry entry = index <= 0 ? null : raft.log().getLogEntry(index);
