@@ -32,6 +32,7 @@ type history struct {
 }
 
 func (r *round) judge(reports []report.ClientReport, uniqueRevisions bool) {
+	r.dropEarlierRounds(reports)
 	r.shift(reports)
 	reports = copyOf(reports)
 	if waived["backward-progress"] {
@@ -63,6 +64,38 @@ func copyOf(reports []report.ClientReport) (copied []report.ClientReport) {
 		copied = append(copied, c)
 	}
 	return copied
+}
+
+// dropEarlierRounds removes the events from before this round, which the model does not know. etcd's watches of all keys
+// ask for revision 2, and a member that has not applied the round's first compaction still has such events.
+func (r *round) dropEarlierRounds(reports []report.ClientReport) {
+	for _, c := range reports {
+		for i := range c.Watch {
+			w := &c.Watch[i]
+			var kept []model.WatchResponse
+			last := w.Request.Revision
+			for _, response := range w.Responses {
+				var events []model.WatchEvent
+				for _, event := range response.Events {
+					if event.Revision > r.base {
+						events = append(events, event)
+					} else if last == 0 || event.Revision < last {
+						r.problem("a watch from revision %d got revision %d of an earlier round, before its start or out of order",
+							w.Request.Revision, event.Revision)
+						continue
+					} else {
+						r.Counts["events of earlier rounds"]++
+					}
+					last = event.Revision
+				}
+				if len(events) > 0 || len(response.Events) == 0 {
+					response.Events = events
+					kept = append(kept, response)
+				}
+			}
+			w.Responses = kept
+		}
+	}
 }
 
 // shift renumbers all revisions, since the model begins at 1.
