@@ -78,6 +78,14 @@ final class Elections {
         }
     }
 
+    /** Sends the challenge of {@link StalledLeader} to the voters, if this replica is a learner that has lost its leader. */
+    void challengeAsLearner() {
+        RaftState raft = node.state();
+        if (raft.role() == RaftRole.LEARNER && raft.term() > 0 && raft.leader() == null) {
+            raft.remoteVotingMembers().forEach(voter -> node.send(voter, StalledLeader.challenge(node)));
+        }
+    }
+
     /** Records that a voter has refused its vote. */
     void voteRefused() {
         refusedTerm = node.state().term();

@@ -241,6 +241,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         } else {
             if (!owner.isStopped()) {
                 owner.checkLeadership();
+                owner.elections().challengeAsLearner();
             }
             if (owner.leads()) {
                 withoutDelay(() -> run(new LeaderHeartbeat(owner.node())));
@@ -325,7 +326,8 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     }
 
     private static boolean asksForVotes(RaftMessage message) {
-        return message instanceof PreVoteRequest || message instanceof VoteRequest;
+        return (message instanceof PreVoteRequest && !StalledLeader.isChallenge(message))
+                || message instanceof VoteRequest;
     }
 
     /** Whether this replica is a voting member of the newest membership that it knows, committed or not. */

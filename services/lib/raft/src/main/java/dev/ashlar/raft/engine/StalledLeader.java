@@ -1,8 +1,11 @@
 package dev.ashlar.raft.engine;
 
+import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.RaftState;
+import io.microraft.model.log.BaseLogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.RaftMessage;
 
 /**
  * A follower's rule for abandoning a leader that sends heartbeats but cannot commit.
@@ -11,6 +14,9 @@ import io.microraft.model.message.PreVoteRequest;
  * refuse the other one's pre-votes for ever, although the two are a healthy majority. So a follower ignores its leader
  * while an entry stays uncommitted and another voter requests pre-votes. Its {@link VotePromise} then runs out as usual.
  * Without such a voter no other leader could commit either, and the leader stays to serve reads.
+ *
+ * <p>A voter that has missed its promotion takes itself for a learner, and requests no pre-votes. So every learner
+ * without a leader sends a {@linkplain #challenge challenge}, which counts where the learner is known as a voter.
  *
  * <p>Engine thread only.
  */
@@ -26,6 +32,23 @@ final class StalledLeader {
 
     StalledLeader(Timing timing) {
         this.stallNanos = TIMEOUTS * timing.electionTimeoutNanos();
+    }
+
+    /** A pre-vote request for the term 0. That term is below the sender's own, so no response counts as a pre-vote. */
+    static PreVoteRequest challenge(RaftNodeImpl node) {
+        BaseLogEntry last = node.state().log().lastLogOrSnapshotEntry();
+        return node.getModelFactory()
+                .createPreVoteRequestBuilder()
+                .setGroupId(node.getGroupId())
+                .setSender(node.getLocalEndpoint())
+                .setTerm(0)
+                .setLastLogTerm(last.getTerm())
+                .setLastLogIndex(last.getIndex())
+                .build();
+    }
+
+    static boolean isChallenge(RaftMessage message) {
+        return message instanceof PreVoteRequest && message.getTerm() == 0;
     }
 
     void preVoteRequested(RaftState raft, PreVoteRequest request, long nowNanos) {

@@ -75,7 +75,7 @@ final class Witness {
         boolean isShorter = request.getLastLogTerm() == last.getTerm()
                 ? request.getLastLogIndex() < last.getIndex()
                 : request.getLastLogTerm() < last.getTerm();
-        if (isShorter) {
+        if (isShorter && !StalledLeader.isChallenge(request)) {
             if (!isRefusing()) {
                 firstRefusalNanos = engine.now();
             }

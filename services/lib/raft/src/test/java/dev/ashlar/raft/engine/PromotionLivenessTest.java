@@ -1,36 +1,40 @@
 package dev.ashlar.raft.engine;
 
-import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The two exceptions to liveness that docs/raft.md states, and the similar states in which writes must resume. */
+/** The exception to liveness that docs/raft.md states, and the similar states in which writes must resume. */
 class PromotionLivenessTest extends SimScenarioTest {
     private SimNode learner;
 
+    /** Regression: the learner requested no pre-votes, so the other follower kept the leader. */
     @Test
-    void afterAMissedPromotionWritesWaitForTheLeadersDisk() {
+    void afterAMissedPromotionTheOthersReplaceALeaderWhoseDiskHangs() {
         startWithLearner(2);
         cutOffLearner();
         promote();
         a.diskHangs();
 
+        assertWritesResume();
+        assertThat(b.group(0).leads()).isTrue();
+    }
+
+    @Test
+    void aLearnerThatWasNotPromotedDeposesNoLeader() {
+        startWithLearner(2);
+        int term = a.group(0).status().term();
+        cutOffLearner();
+        a.diskHangs();
+
         assertNoWrites();
-        assertThat(stalledLeader()).contains(a);
-
-        cluster.world.heal();
-
-        assertNoWrites();
-        assertThat(stalledLeader()).contains(a);
-
         a.diskAnswers();
 
-        assertThat(stalledLeader()).isEmpty();
         assertWritesResume();
+        assertThat(a.group(0).leads()).isTrue();
+        assertThat(a.group(0).status().term()).isEqualTo(term);
     }
 
     @Test
@@ -40,11 +44,10 @@ class PromotionLivenessTest extends SimScenarioTest {
         promote();
         a.diskHangs();
         cluster.submit(0);
-        cluster.world.runFor(10 * SECOND);
+        cluster.world.runFor(2 * SECOND);
 
         a.kill();
 
-        assertThat(stalledLeader()).isEmpty();
         assertWritesResume();
     }
 
@@ -55,7 +58,6 @@ class PromotionLivenessTest extends SimScenarioTest {
         cutOffLearner();
         a.diskHangs();
 
-        assertThat(stalledLeader()).isEmpty();
         assertWritesResume();
     }
 
@@ -66,7 +68,6 @@ class PromotionLivenessTest extends SimScenarioTest {
         promote();
         a.diskHangs();
 
-        assertThat(stalledLeader()).isEmpty();
         assertWritesResume();
     }
 
@@ -79,7 +80,6 @@ class PromotionLivenessTest extends SimScenarioTest {
         cluster.world.runFor(3 * SECOND);
         a.diskHangs();
 
-        assertThat(stalledLeader()).isEmpty();
         assertWritesResume();
     }
 
@@ -96,7 +96,6 @@ class PromotionLivenessTest extends SimScenarioTest {
         cluster.world.heal();
 
         assertNoWrites();
-        assertThat(stalledLeader()).isEmpty();
 
         next.start();
 
@@ -119,12 +118,6 @@ class PromotionLivenessTest extends SimScenarioTest {
         var promotion = a.promote(0, cluster.member(learner.id));
         cluster.world.runFor(SECOND);
         assertThat(promotion).isCompleted();
-    }
-
-    private Optional<SimNode> stalledLeader() {
-        List<SimNode> healthy =
-                cluster.nodes().stream().filter(node -> node != a).toList();
-        return SimMissedPromotion.stalledLeader(cluster, healthy);
     }
 
     private void assertNoWrites() {
