@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The exception to liveness that docs/raft.md states, and the similar states in which writes must resume. */
+/** The exceptions to liveness that docs/raft.md states, and the similar states in which writes must resume. */
 class PromotionLivenessTest extends SimScenarioTest {
     private SimNode learner;
 
@@ -35,6 +35,40 @@ class PromotionLivenessTest extends SimScenarioTest {
         assertWritesResume();
         assertThat(a.group(0).leads()).isTrue();
         assertThat(a.group(0).status().term()).isEqualTo(term);
+    }
+
+    @Test
+    void aLearnersChallengeStartsNoElectionAmongWitnesses() {
+        startWithLearner(2);
+        int term = term(a);
+        cutOffLearner();
+        assertWrites(1);
+
+        a.state(0).damage();
+        b.state(0).damage();
+        cluster.submit(0);
+        cluster.world.runFor(30 * SECOND);
+
+        assertThat(learner.group(0).status().lastIndex())
+                .isLessThan(b.group(0).status().lastIndex());
+        assertThat(term(b)).isEqualTo(term);
+    }
+
+    @Test
+    void afterThePromotionOfALearnerThatNeverHadALeaderWritesWaitForTheLeadersDisk() {
+        createWithLearner(2);
+        cluster.world.isolate(learner.id, cluster.others(learner));
+        begin();
+        cluster.world.heal();
+        cutOffLearner();
+        promote();
+        a.diskHangs();
+
+        assertNoWrites();
+
+        a.diskAnswers();
+
+        assertWritesResume();
     }
 
     @Test
@@ -103,10 +137,14 @@ class PromotionLivenessTest extends SimScenarioTest {
     }
 
     private void startWithLearner(int voters) {
+        createWithLearner(voters);
+        begin();
+    }
+
+    private void createWithLearner(int voters) {
         cluster = new SimCluster(7, voters + 1, 1, 1_000, directory);
         learner = cluster.nodes().getLast();
         cluster.learner = learner.id;
-        begin();
     }
 
     private void cutOffLearner() {
