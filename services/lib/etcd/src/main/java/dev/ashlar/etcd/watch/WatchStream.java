@@ -22,8 +22,9 @@ import dev.ashlar.mvcc.EtcdException;
  * The watches of one client's stream.
  *
  * <ol>
- *   <li>A watch begins when this store has everything that was acknowledged before, whichever store acknowledged it. Without a
- *       leader it begins at the revision of this store, as in etcd, if this store knows who may watch.
+ *   <li>A watch begins after every revision that was acknowledged before, whichever store acknowledged it. The replica
+ *       may still be behind, and then does not know of a recent compaction. Without a leader the watch begins at the
+ *       revision of this store, as in etcd, if this store knows who may watch.
  *   <li>The changes of one revision are never split, unless the client permits fragments.
  *   <li>A client resumes after the last progress notification. So a notification is never below an event that was sent, never
  *       above one that was not, and never before the start of a watch.
