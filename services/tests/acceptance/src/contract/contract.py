@@ -49,6 +49,7 @@ class Cluster:
             os.environ,
             ASHLAR_AUTH_TOKENS_FILE=str(WORK / "tokens.json"),
             ASHLAR_AUTH_PEER_TOKEN_FILE=str(WORK / "peer"),
+            ASHLAR_LOG_RESERVE="true",
             ASHLAR_DEV_JAVA_OPTS=os.environ.get("ASHLAR_DEV_JAVA_OPTS", "-Xmx384m"),
         )
         self.log = open(WORK / "dev.log", "w")
@@ -143,8 +144,10 @@ def schemathesis(document, url, cluster, options, selection, orders_to=""):
         pathlib.Path(sys.executable).parent / "schemathesis", "--config-file", options.config, "run",
         document, "--url", url, "--seed", options.seed, "--no-color", *selection,
     ]
+    view = cluster.ask(url + "/v1/cluster")
     environment = dict(os.environ, PYTHONPATH=str(HERE), SCHEMATHESIS_HOOKS="hooks", PYTHONDONTWRITEBYTECODE="1",
-                       CONTRACT_TOKEN=cluster.token, CONTRACT_COUNTS=str(counts), CONTRACT_ORDERS_TO=orders_to)
+                       CONTRACT_TOKEN=cluster.token, CONTRACT_COUNTS=str(counts), CONTRACT_ORDERS_TO=orders_to,
+                       CONTRACT_CLUSTER=view["cluster_id"], CONTRACT_SHARDS=str(SHARDS))
     run = subprocess.run([str(word) for word in command], env=environment, cwd=WORK, stdout=subprocess.PIPE,
                          stderr=subprocess.STDOUT, text=True)
     run.stdout = run.stdout.replace(cluster.token, "TOKEN")

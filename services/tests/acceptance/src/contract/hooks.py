@@ -38,6 +38,7 @@ BEYOND_SCHEMAS = [
     # Rows and steps have a form of their own.
     ("restoreRows", r"has no rows of a backup|'missing'"),
     ("backup", r"the keyspaces to exclude"),
+    ("archiveEntries", r"'until' must be above 'after'"),
     ("copyStep", r"is no step of a migration|is not valid for this call"),
     ("putKeyspace|restoreRows|copyStep", r"Choose another name"),
     # The calls in a keyspace share their parameters with those of /v1/kv.
@@ -84,11 +85,23 @@ def before_call(context, case, kwargs):
     if operation.endswith("InKeyspace") or operation == "compactKeyspace":
         if KEYSPACE_NAME.fullmatch(str(case.path_parameters.get("name"))):
             case.path_parameters["name"] = KEYSPACE
+    if case.operation.path.startswith("/v1/archive"):
+        address_archive_call(case)
     store = os.environ.get("CONTRACT_ORDERS_TO")
     if store:
         for part, field in ((case.path_parameters, "name"), (case.body, "to")):
             if isinstance(part, dict) and isinstance(part.get(field), str) and STORE.fullmatch(part[field]):
                 part[field] = store
+
+
+def address_archive_call(case):
+    """Replaces a valid cluster ID and shard number with ones that exist."""
+    cluster = (case.query or {}).get("cluster")
+    if isinstance(cluster, str) and cluster:
+        case.query["cluster"] = os.environ["CONTRACT_CLUSTER"]
+    shard = str((case.path_parameters or {}).get("shard"))
+    if re.fullmatch(r"[0-9]{1,3}", shard) and int(shard) < 256:
+        case.path_parameters["shard"] = int(shard) % int(os.environ["CONTRACT_SHARDS"])
 
 
 @schemathesis.hook
