@@ -33,19 +33,32 @@ follows_current() {
   path=$(ka get applications.argoproj.io store -o 'jsonpath={.spec.source.path}')
   [ "$path" = gitops/overlays/current/store ] || { echo "it follows $path"; return 1; }
 }
+templates_without_version() {
+  kn get statefulset coordinator store -o 'jsonpath={.items[*].spec.template}' | sed -E 's/,\{"name":"ASHLAR_VERSION","value":"[^"]*"\}//g'
+}
+all_pods_have_version() {
+  local pod
+  for pod in store-{0,1,2} coordinator-{0,1,2}; do
+    [ -n "$(pod_field "$pod" '{.spec.containers[0].env[?(@.name=="ASHLAR_VERSION")].value}')" ] || { echo "$pod lacks it"; return 1; }
+    pod_ready "$pod" || return 1
+  done
+}
+templates=$(templates_without_version)
 sed -n '/^    kubectl/,/^$/p' docs/operations/upgrade-from-0.1.md | sed -n 's/^    //p' > "$work/steps"
 follow "$ENVIRONMENT"
 without_tokens
 parameter environment current
 push "Follow gitops/overlays/current"
-pods=$(pods_and_restarts)
 (cd "$(deployed)" && . "$work/steps" > /dev/null)
 left=$(ka get configmap argocd-cm -o yaml | grep -c resource.customizations.health || true)
 [ "$left" = 0 ] || die "$left health checks of the first release are left in Argo CD"
 [ -z "$(kn get jobs -o name | grep -v backup || true)" ] || die "left: $(kn get jobs -o name)"
 eventually 120 "Argo CD follows gitops/overlays/current" follows_current
+eventually 600 "every pod is ready with ASHLAR_VERSION" all_pods_have_version
+pods=$(pods_and_restarts)
 wait_services
-[ "$(pods_and_restarts)" = "$pods" ] || die "a pod was restarted by it"
+[ "$(templates_without_version)" = "$templates" ] || die "the pod templates have changed in more than ASHLAR_VERSION"
+[ "$(pods_and_restarts)" = "$pods" ] || die "a pod has restarted a second time"
 load_clean upgrade
 reads "$(service_url)" drill/upgrade kept
-seen "the settings and Jobs of the first release are gone, no pod was restarted by it"
+seen "the settings and Jobs of the first release are gone; the pods have restarted once, for ASHLAR_VERSION"
