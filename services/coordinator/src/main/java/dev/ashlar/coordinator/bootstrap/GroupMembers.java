@@ -79,8 +79,7 @@ public final class GroupMembers {
             boolean replaced = heard.stream().anyMatch(answer -> answer.name().equals(name(learner)));
             return replaced || allAnswer() ? Optional.of(new Change.Remove(learner)) : Optional.empty();
         }
-        long lag = status.commitIndex() - status.matchIndexes().getOrDefault(learner, 0L);
-        if (lag > LAG_ENTRIES_MAX) {
+        if (!isCaughtUp(learner)) {
             return Optional.empty();
         }
         Optional<Member> lost = status.voters().stream()
@@ -93,6 +92,15 @@ public final class GroupMembers {
         return quorum && status.voters().size() < Limits.COORDINATORS_MAX
                 ? Optional.of(new Change.Promote(learner))
                 : Optional.empty();
+    }
+
+    /**
+     * A small lag is not enough: while the log is short, a learner that the leader cannot reach has one too. As a voter,
+     * such a learner would acknowledge nothing, and would not help to replace a stalled leader.
+     */
+    private boolean isCaughtUp(Member learner) {
+        long matchIndex = status.matchIndexes().getOrDefault(learner, 0L);
+        return matchIndex > 0 && status.commitIndex() - matchIndex <= LAG_ENTRIES_MAX;
     }
 
     private boolean isQuorumWithout(Member gone) {

@@ -50,6 +50,24 @@ class GroupMembersTest {
         "a1 b1 c1, d1, 1000, a1 b1 c1 d1+ e1+, promote d1",
     })
     void decides(String voters, String learner, long matched, String answers, String expected) {
+        assertThat(decide(COMMITTED, voters, learner, matched, answers)).isEqualTo(expected);
+    }
+
+    /** Regression: a learner that had never heard the leader counted as caught up. */
+    @ParameterizedTest(name = "voters {0}, learner {1} with {2} entries, answers {3}: {4}")
+    @CsvSource({
+        "a1 b1 c1, c2, 0, a1 b1 c2+,    ''",
+        "a1 b1 c1, c2, 1, a1 b1 c2+,    remove c1",
+        "a1 b1,    c2, 0, a1 b1 c2+,    ''",
+        "a1 b1,    c2, 1, a1 b1 c2+,    promote c2",
+        "a1 b1 c1, d1, 0, a1 b1 c1 d1+, ''",
+    })
+    void waitsForTheLearnersFirstAcknowledgementWhileTheLogIsShort(
+            String voters, String learner, long matched, String answers, String expected) {
+        assertThat(decide(40, voters, learner, matched, answers)).isEqualTo(expected);
+    }
+
+    private static String decide(long committed, String voters, String learner, long matched, String answers) {
         Map<Member, Long> matches = new HashMap<>();
         List<Member> learners = members(learner);
         learners.forEach(member -> matches.put(member, matched));
@@ -59,22 +77,21 @@ class GroupMembersTest {
                 GroupStatus.Role.LEADER,
                 3,
                 Optional.of(members("a1").getFirst()),
-                COMMITTED,
-                COMMITTED,
-                COMMITTED,
-                COMMITTED,
+                committed,
+                committed,
+                committed,
+                committed,
                 7,
                 members(voters),
                 learners,
                 matches);
-        String decided = GroupMembers.decide(CLUSTER, status, answers(answers))
+        return GroupMembers.decide(CLUSTER, status, answers(answers))
                 .map(change -> switch (change) {
                     case GroupMembers.Change.AddLearner add -> "add " + word(add.member());
                     case GroupMembers.Change.Promote promote -> "promote " + word(promote.member());
                     case GroupMembers.Change.Remove remove -> "remove " + word(remove.member());
                 })
                 .orElse("");
-        assertThat(decided).isEqualTo(expected);
     }
 
     private static List<Answer> answers(String text) {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The exceptions to liveness that docs/raft.md states, and the similar states in which writes must resume. */
+/** The limits of liveness that docs/raft.md states, and the similar states in which writes must resume. */
 class PromotionLivenessTest extends SimScenarioTest {
     private SimNode learner;
 
@@ -54,6 +54,7 @@ class PromotionLivenessTest extends SimScenarioTest {
         assertThat(term(b)).isEqualTo(term);
     }
 
+    /** The reason why the coordinators promote no such learner. */
     @Test
     void afterThePromotionOfALearnerThatNeverHadALeaderWritesWaitForTheLeadersDisk() {
         createWithLearner(2);
