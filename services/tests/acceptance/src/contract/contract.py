@@ -38,6 +38,7 @@ UNAVAILABLE_MAX = 2
 class Cluster:
     def __init__(self):
         self.token = secrets.token_hex(24)
+        self.id = None  # known once the cluster is whole
         self.offset = free_offset()
         self.stores = [f"http://127.0.0.1:{self.offset + 8080 + i}" for i in range(3)]
         self.coordinators = [f"http://127.0.0.1:{self.offset + 8180 + i}" for i in range(3)]
@@ -144,10 +145,9 @@ def schemathesis(document, url, cluster, options, selection, orders_to=""):
         pathlib.Path(sys.executable).parent / "schemathesis", "--config-file", options.config, "run",
         document, "--url", url, "--seed", options.seed, "--no-color", *selection,
     ]
-    view = cluster.ask(url + "/v1/cluster")
     environment = dict(os.environ, PYTHONPATH=str(HERE), SCHEMATHESIS_HOOKS="hooks", PYTHONDONTWRITEBYTECODE="1",
                        CONTRACT_TOKEN=cluster.token, CONTRACT_COUNTS=str(counts), CONTRACT_ORDERS_TO=orders_to,
-                       CONTRACT_CLUSTER=view["cluster_id"], CONTRACT_SHARDS=str(SHARDS))
+                       CONTRACT_CLUSTER=cluster.id, CONTRACT_SHARDS=str(SHARDS))
     run = subprocess.run([str(word) for word in command], env=environment, cwd=WORK, stdout=subprocess.PIPE,
                          stderr=subprocess.STDOUT, text=True)
     run.stdout = run.stdout.replace(cluster.token, "TOKEN")
@@ -213,6 +213,7 @@ def main():
     cluster = Cluster()
     try:
         cluster.await_whole("after its start")
+        cluster.id = cluster.ask(cluster.coordinators[0] + "/v1/cluster")["cluster_id"]
         # Some calls need the newest data format.
         cluster.ask(f"{cluster.coordinators[0]}/v1/finalize", "POST")
         store, coordinator = cluster.await_entry_points()
