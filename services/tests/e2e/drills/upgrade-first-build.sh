@@ -43,7 +43,9 @@ all_pods_have_version() {
     pod_ready "$pod" || return 1
   done
 }
+revisions_of() { kn get controllerrevisions -o name | grep -c "/$1-"; } # STATEFULSET
 templates=$(templates_without_version)
+coordinator_revisions=$(revisions_of coordinator) store_revisions=$(revisions_of store)
 sed -n '/^    kubectl/,/^$/p' docs/operations/upgrade-from-0.1.md | sed -n 's/^    //p' > "$work/steps"
 follow "$ENVIRONMENT"
 without_tokens
@@ -58,7 +60,13 @@ eventually 600 "every pod is ready with ASHLAR_VERSION" all_pods_have_version
 pods=$(pods_and_restarts)
 wait_services
 [ "$(templates_without_version)" = "$templates" ] || die "the pod templates have changed in more than ASHLAR_VERSION"
+[ "$(revisions_of coordinator) $(revisions_of store)" = "$((coordinator_revisions + 1)) $((store_revisions + 1))" ] ||
+  die "not exactly one rollout of each StatefulSet: $(kn get controllerrevisions)"
 [ "$(pods_and_restarts)" = "$pods" ] || die "a pod has restarted a second time"
+for pod in store-{0,1,2} coordinator-{0,1,2}; do
+  restarts=$(pod_field "$pod" '{.status.containerStatuses[0].restartCount}')
+  [ "$restarts" = 0 ] || die "the restart count of $pod is '$restarts' after the switch"
+done
 load_clean upgrade
 reads "$(service_url)" drill/upgrade kept
-seen "the settings and Jobs of the first release are gone; the pods have restarted once, for ASHLAR_VERSION"
+seen "the settings and Jobs of the first release are gone; one rollout has added ASHLAR_VERSION, and no container has crashed"
