@@ -296,6 +296,8 @@ paths:
       operationId: deleteRange
       summary: "Delete all keys with a prefix; atomic per shard up to 10,000 of its\
         \ keys"
+      description: A 400 for a reused Idempotency-Key may report that some keys were
+        deleted.
       tags:
       - keys
       parameters:

@@ -36,7 +36,7 @@ final class Help {
                         "  1  not found, or a check failed",
                         "  2  the command line is wrong",
                         "  3  refused; the message says why",
-                        "  4  no store could be reached, or there is no leader",
+                        "  4  no store could be reached, there is no leader, or the outcome of a write is unknown",
                         "",
                         "Examples:",
                         "  ashlar dev                          start a cluster on this machine",
