@@ -75,6 +75,12 @@ class LastReleaseTest {
     @Test
     @Tag("old-release")
     void upgradeThatSkipsAReleaseAndRollbackKeepServing() throws Exception {
+        upgradeWithinTheFormat(Release.V0_3);
+    }
+
+    @Test
+    @Tag("old-release")
+    void upgradeThatSkipsTwoReleasesAndRollbackKeepServing() throws Exception {
         upgradeWithinTheFormat(Release.V0_2);
     }
 

@@ -87,6 +87,13 @@ class ScriptsTest {
 
     @Test
     @Tag("old-release")
+    void scriptsOfTheReleaseBeforeHaveTheSameEffects() throws Exception {
+        compareCommandLines(Release.V0_3);
+        compare(Release.V0_3, TOKENS, Map.of());
+    }
+
+    @Test
+    @Tag("old-release")
     void scriptsOfAnOlderReleaseHaveTheSameEffects() throws Exception {
         compareCommandLines(Release.V0_2);
         compare(Release.V0_2, TOKENS, Map.of());
