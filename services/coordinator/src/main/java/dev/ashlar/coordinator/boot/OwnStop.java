@@ -19,6 +19,7 @@ import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.access.peer.Responses;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.coordinator.group.ClusterGroup;
@@ -101,6 +102,9 @@ public class OwnStop {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        if (answer.isProxyError()) {
+            throw new IOException(Responses.describeProxy(answer.status()));
+        }
         if (answer.status() == NOT_FOUND) {
             return GateAnswer.of(List.of());
         }

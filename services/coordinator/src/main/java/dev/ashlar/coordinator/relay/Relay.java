@@ -22,6 +22,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.peer.Responses;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
@@ -32,7 +33,7 @@ import dev.ashlar.common.error.ErrorCode;
  *   <li>A process that cannot be reached has received nothing, so the next one is tried. Without one the failure is
  *       {@code no_leader}.
  *   <li>A request that was sent is never sent again. If its response is lost, a read fails with {@code no_leader}, and
- *       a write with {@code timeout}: its outcome is unknown.
+ *       a write with {@code timeout}: its outcome is unknown. The {@linkplain Responses error of a proxy} counts as a lost response.
  *   <li>A streamed response that is aborted closes the client's connection, so that it cannot look complete.
  * </ol>
  *
@@ -67,6 +68,9 @@ public final class Relay {
     /** Sends a small request and reads the whole response. Fails with an {@link ApiException}. */
     public Future<HttpAnswer> exchange(Request request, Buffer body, long timeoutMs) {
         return open(request, 0, timeoutMs, "none is up").compose(opened -> HttpAnswer.of(opened.request(), body)
+                .compose(response -> response.isProxyError()
+                        ? Relay.<HttpAnswer>proxyError(response.status())
+                        : Future.succeededFuture(response))
                 .recover(cause -> Future.failedFuture(lost(opened, cause))));
     }
 
@@ -93,7 +97,7 @@ public final class Relay {
                     (sendsBody
                                     ? opened.request().send(client)
                                     : opened.request().send())
-                            .onSuccess(response -> respond(client, response, responseHeaders))
+                            .compose(response -> respond(client, response, responseHeaders))
                             .onFailure(cause -> refuse(client, lost(opened, cause)));
                 });
     }
@@ -144,7 +148,29 @@ public final class Relay {
                         RETRY_AFTER_MS);
     }
 
-    private void respond(HttpServerRequest client, HttpClientResponse from, BiConsumer<MultiMap, MultiMap> headers) {
+    private static <T> Future<T> proxyError(int status) {
+        return Future.failedFuture(Responses.describeProxy(status));
+    }
+
+    /** Passes a response on. Fails, with nothing sent to the client, for the error of a proxy. */
+    private Future<Void> respond(
+            HttpServerRequest client, HttpClientResponse from, BiConsumer<MultiMap, MultiMap> headers) {
+        int status = from.statusCode();
+        if (!Responses.isUnmarkedError(status, from.headers())) {
+            pipe(client, from, head(client, from, headers));
+            return Future.succeededFuture();
+        }
+        if (!Responses.isProblem(from.headers())) {
+            return proxyError(status);
+        }
+        return from.body()
+                .compose(body -> Responses.isProxyError(status, from.headers(), body)
+                        ? proxyError(status)
+                        : head(client, from, headers).end(body));
+    }
+
+    private static HttpServerResponse head(
+            HttpServerRequest client, HttpClientResponse from, BiConsumer<MultiMap, MultiMap> headers) {
         HttpServerResponse to = client.response().setStatusCode(from.statusCode());
         headers.accept(from.headers(), to.headers());
         if (from.statusCode() >= 400 && hasBody(client) && !client.isEnded()) {
@@ -152,6 +178,10 @@ public final class Relay {
             // batch that is accepted gets its response while its lines still arrive.)
             to.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
+        return to;
+    }
+
+    private void pipe(HttpServerRequest client, HttpClientResponse from, HttpServerResponse to) {
         if (client.method().equals(HttpMethod.HEAD) || from.statusCode() == 204 || from.statusCode() == 304) {
             to.end();
             return;

@@ -21,9 +21,12 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
@@ -47,6 +50,7 @@ class RelayTest {
     void theFirstPeerThatCanBeReachedGetsTheRequest() throws Exception {
         String echo = serve(request -> request.body().onSuccess(body -> request.response()
                 .setStatusCode(409)
+                .putHeader("Ashlar-Served-By", "peer")
                 .end(request.uri() + " " + request.getHeader("From") + " " + body)));
 
         HttpAnswer response = exchange(HttpMethod.POST, unused(), echo);
@@ -77,6 +81,29 @@ class RelayTest {
                 .isInstanceOfSatisfying(
                         ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMEOUT));
         assertThat(received).hasValue(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"text/plain", ProblemAnswer.MEDIA_TYPE})
+    void theErrorOfAProxyCountsAsALostResponse(String type) throws Exception {
+        String proxy = serve(request -> request.response()
+                .setStatusCode(404)
+                .putHeader("Content-Type", type)
+                .end("{}"));
+
+        assertThatThrownBy(() -> exchange(HttpMethod.POST, proxy))
+                .cause()
+                .isInstanceOfSatisfying(
+                        ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.TIMEOUT));
+        assertThat(download(proxy)).contains("no_leader");
+    }
+
+    @Test
+    void theRefusalOfAPeerIsPassedOn() throws Exception {
+        String peer = serve(request -> ProblemAnswer.send(request, new ApiException(ErrorCode.CONFLICT, "busy")));
+
+        assertThat(exchange(HttpMethod.POST, peer).status()).isEqualTo(409);
+        assertThat(download(peer)).isEqualTo(ProblemAnswer.body(ErrorCode.CONFLICT, "busy"));
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientRequest;
 
+import dev.ashlar.access.peer.Responses;
+
 /**
  * What another process answered, with the whole body.
  *
@@ -18,6 +20,11 @@ import io.vertx.core.http.HttpClientRequest;
 public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     /** How long the body of an answer may take after its head, in milliseconds. */
     static final long BODY_TIMEOUT_MS = 10_000;
+
+    /** Whether this is an error that does not come from an Ashlar process, and so leaves the outcome unknown. */
+    public boolean isProxyError() {
+        return Responses.isProxyError(status, headers, body);
+    }
 
     /**
      * Sends a request and reads the answer. Any thread.

@@ -45,6 +45,9 @@ final class AwaitedAnswers {
     /** Time of the last failed connection to each store. */
     private final Map<String, Long> unreachableNanos = new HashMap<>();
 
+    /** Time at which a proxy has last responded in the place of each store. */
+    private final Map<String, Long> displacedNanos = new HashMap<>();
+
     private boolean scheduled;
 
     AwaitedAnswers(Vertx vertx, Leaders leaders) {
@@ -66,7 +69,14 @@ final class AwaitedAnswers {
         if (answered) {
             answeredNanos.put(one.address, System.nanoTime());
             unreachableNanos.remove(one.address);
+            displacedNanos.remove(one.address);
         }
+    }
+
+    /** Notes that a proxy has responded in a store's place. Each further write sent there would get an unknown outcome. */
+    void displaced(String address) {
+        unreachable(address);
+        displacedNanos.put(address, System.nanoTime());
     }
 
     void unreachable(String address) {
@@ -86,9 +96,12 @@ final class AwaitedAnswers {
         return isOverdue(address, nowNanos - SILENT_NANOS);
     }
 
-    /** Whether a store has sent no response since a request that is older than one check interval. */
+    /** Whether a store has sent no response since a request that is older than one check interval, or that a proxy has just answered. */
     boolean isOverdue(String address) {
-        return isOverdue(address, System.nanoTime() - CHECK_INTERVAL_MS * 1_000_000);
+        long nowNanos = System.nanoTime();
+        Long displaced = displacedNanos.get(address);
+        return (displaced != null && nowNanos - displaced < SILENT_NANOS)
+                || isOverdue(address, nowNanos - CHECK_INTERVAL_MS * 1_000_000);
     }
 
     private boolean isOverdue(String address, long sentBeforeNanos) {

@@ -5,12 +5,12 @@ import io.vertx.core.buffer.Buffer;
 
 /** Result of a request that was sent to another store. */
 public sealed interface Forwarded {
-    /** The store answered. */
+    /** The store itself responded, and not a proxy in its place. */
     record Answered(int status, MultiMap headers, Buffer body) implements Forwarded {}
 
     /** No byte was sent, since there was no connection. */
     record NotSent(String reason) implements Forwarded {}
 
-    /** The request was sent, or may have been, and no answer came. */
+    /** The request was sent, or may have been, and no response of the store came. */
     record Lost(String reason) implements Forwarded {}
 }

@@ -21,6 +21,7 @@ import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.load.ConnectionGuard;
+import dev.ashlar.access.peer.Responses;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Budget;
@@ -36,6 +37,7 @@ import dev.ashlar.store.config.StoreMemory;
  *       writes that wait for each other's fsync would undo the batching.
  *   <li>The result is {@code NotSent} only when no byte can have left. Every later failure is {@code Lost}, also an
  *       answer that has not come some time after another store has become the leader ({@link AwaitedAnswers}).
+ *       So is a response that does not {@linkplain Responses come from a store}.
  * </ol>
  *
  * <p>Must be called on an event loop. The callback runs on the same loop, exactly once.
@@ -170,9 +172,14 @@ public class Forwarder {
             (body == null ? request.send() : request.send(body))
                     .compose(response -> readBody.apply(response).map(bytes -> answered(response, bytes)))
                     .onComplete(answer -> {
-                        waiting.done(awaited, answer.succeeded());
-                        result.accept(
-                                answer.succeeded() ? answer.result() : new Forwarded.Lost(reason(answer.cause())));
+                        Forwarded forwarded =
+                                answer.succeeded() ? answer.result() : new Forwarded.Lost(reason(answer.cause()));
+                        boolean isOfStore = forwarded instanceof Forwarded.Answered;
+                        waiting.done(awaited, isOfStore);
+                        if (answer.succeeded() && !isOfStore) {
+                            waiting.displaced(address);
+                        }
+                        result.accept(forwarded);
                     });
         });
     }
@@ -182,7 +189,24 @@ public class Forwarder {
     }
 
     private static Forwarded answered(HttpClientResponse response, Buffer body) {
-        return new Forwarded.Answered(response.statusCode(), response.headers(), body);
+        int status = response.statusCode();
+        return Responses.isProxyError(status, response.headers(), body) || isForeignSuccess(response)
+                ? new Forwarded.Lost(Responses.describeProxy(status))
+                : new Forwarded.Answered(status, response.headers(), body);
+    }
+
+    /**
+     * Whether a success is the page of another program, which must pass neither for a value nor for an acknowledgement. In every
+     * release a client's read has Ashlar's headers, and the result of a POST has no content type. The callers of internal GET routes
+     * validate the body.
+     */
+    private static boolean isForeignSuccess(HttpClientResponse response) {
+        HttpClientRequest request = response.request();
+        return response.statusCode() / 100 == 2
+                && response.headers().contains(HttpHeaders.CONTENT_TYPE)
+                && !Responses.isMarked(response.headers())
+                && !(request.getMethod().equals(HttpMethod.GET)
+                        && request.getURI().startsWith("/internal/"));
     }
 
     private HttpClient client() {

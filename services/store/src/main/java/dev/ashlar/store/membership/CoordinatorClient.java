@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -20,6 +21,7 @@ import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.access.peer.Responses;
 
 /**
  * HTTP client for the leading coordinator.
@@ -174,7 +176,9 @@ final class CoordinatorClient {
                 .setTimeout(CALL_TIMEOUT_MS)
                 .putHeader("Content-Type", "application/json");
         return access.exchange(http, options, body)
-                .map(CoordinatorClient::reply)
+                .compose(response -> response.isProxyError()
+                        ? Future.<Reply>failedFuture(Responses.describeProxy(response.status()))
+                        : Future.succeededFuture(reply(response)))
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(CALL_TIMEOUT_MS + CONNECT_TIMEOUT_MS, TimeUnit.MILLISECONDS);

@@ -8,17 +8,23 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import io.vertx.core.Context;
+import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
@@ -154,6 +160,47 @@ class ForwarderTest {
         assertThat(closed).isNotDone();
     }
 
+    /** Regression: a sidecar's 503 for a crashed leader counted as a refusal, and the write was applied twice. */
+    @ParameterizedTest
+    @ValueSource(ints = {200, 302, 400, 404, 408, 429, 502, 503})
+    void theResponseOfAProxyLeavesTheOutcomeUnknown(int status) throws Exception {
+        assertThat(sendMessage(proxy(status), () -> false).get(SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOf(Forwarded.Lost.class);
+    }
+
+    @Test
+    void theRefusalOfAStoreCounts() throws Exception {
+        int port = serve(request -> ProblemAnswer.send(request, new ApiException(ErrorCode.NO_LEADER, "starting")));
+
+        assertThat(sendMessage(port, () -> false).get(SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOf(Forwarded.Answered.class);
+    }
+
+    @Test
+    void requestsAreHeldOnceAProxyHasRespondedForASilentLeader() throws Exception {
+        String address = "127.0.0.1:" + proxy(503);
+        Forwarder forwarder = forwarder(vertx);
+        CompletableFuture<Boolean> isHeld = new CompletableFuture<>();
+
+        vertx.runOnContext(now -> forwarder.send(
+                3,
+                address,
+                HttpMethod.GET,
+                "/",
+                MultiMap.caseInsensitiveMultiMap(),
+                null,
+                lost -> isHeld.complete(forwarder.isFrozen(3, address))));
+
+        assertThat(isHeld.get(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+    }
+
+    private int proxy(int status) throws Exception {
+        return serve(request -> request.response()
+                .setStatusCode(status)
+                .putHeader("Content-Type", "text/plain")
+                .end("upstream reset"));
+    }
+
     private CompletableFuture<Buffer> get(HttpClient client, int port, ReservedBody body) {
         CompletableFuture<Buffer> read = new CompletableFuture<>();
         vertx.runOnContext(now -> client.request(HttpMethod.GET, port, "127.0.0.1", "/")
@@ -199,14 +246,19 @@ class ForwarderTest {
     }
 
     private int server() throws Exception {
-        HttpServer server = vertx.createHttpServer().requestHandler(request -> {
+        return serve(request -> {
             request.connection().closeHandler(gone -> closed.complete(null));
             arrived.complete(null);
             if (answersAfterMs > 0) {
                 vertx.setTimer(answersAfterMs, now -> request.response().end(answer));
             }
         });
-        return server.listen(0, "127.0.0.1")
+    }
+
+    private int serve(Handler<HttpServerRequest> handler) throws Exception {
+        return vertx.createHttpServer()
+                .requestHandler(handler)
+                .listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get(SECONDS_MAX, TimeUnit.SECONDS)
@@ -226,6 +278,11 @@ class ForwarderTest {
             @Override
             boolean hasMovedFrom(int shard, String address, String before) {
                 return moved;
+            }
+
+            @Override
+            boolean isSilent(int shard) {
+                return true;
             }
 
             @Override

@@ -12,6 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -26,7 +29,14 @@ class CoordinatorClientTest {
     }
 
     @ParameterizedTest(name = "{0} {1}: {2}")
-    @CsvSource({"200, {, true", "500, {}, true", "503, {}, false", "404, {}, false"})
+    @CsvSource({
+        "200, {, true",
+        "500, INTERNAL, true",
+        "503, NO_LEADER, false",
+        "404, NOT_FOUND, false",
+        "503, proxy, true",
+        "404, proxy, true"
+    })
     void whetherACallWasDoneIsUncertainWithoutAReadableAnswer(int status, String body, boolean uncertain)
             throws Exception {
         CoordinatorClient client = client(status, body);
@@ -37,6 +47,19 @@ class CoordinatorClientTest {
         assertThat(client.isUncertain()).isEqualTo(uncertain);
     }
 
+    /** A unanimous refusal permits a stop. */
+    @ParameterizedTest
+    @CsvSource({"NOT_FOUND, true", "proxy, false"})
+    void onlyACoordinatorCanRefuse(String body, boolean isRefused) throws Exception {
+        CoordinatorClient client = client(404, body);
+
+        assertThatThrownBy(() -> client.post("/", Map.of(), Map.class))
+                .isInstanceOfSatisfying(CoordinatorClient.UnreachableException.class, failed -> {
+                    assertThat(failed.isUnanimous()).isEqualTo(isRefused);
+                    assertThat(failed.isUnavailable()).isEqualTo(!isRefused);
+                });
+    }
+
     @Test
     void anAnswerIsCertain() throws Exception {
         CoordinatorClient client = client(200, "{\"a\":1}");
@@ -45,10 +68,16 @@ class CoordinatorClientTest {
         assertThat(client.isUncertain()).isFalse();
     }
 
+    /** @param body the name of an {@link ErrorCode} for a problem, or else the body itself */
     private CoordinatorClient client(int status, String body) throws Exception {
         int port = vertx.createHttpServer()
-                .requestHandler(
-                        request -> request.response().setStatusCode(status).end(body))
+                .requestHandler(request -> {
+                    if (body.matches("[A-Z_]+")) {
+                        ProblemAnswer.send(request, new ApiException(ErrorCode.valueOf(body), "refused"));
+                    } else {
+                        request.response().setStatusCode(status).end(body);
+                    }
+                })
                 .listen(0, "127.0.0.1")
                 .toCompletionStage()
                 .toCompletableFuture()

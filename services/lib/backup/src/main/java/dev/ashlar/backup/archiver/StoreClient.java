@@ -30,6 +30,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.route.LeaderMap;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ArchiveWarning;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Reads a cluster by the routes below {@code /v1/archive}. Requests go directly to the replicas of a shard, first to the
@@ -51,7 +52,6 @@ final class StoreClient implements Source {
     private static final long SILENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int BODY_BYTES_MAX = 16 << 20;
-    private static final int GONE = 410;
 
     private final Connection connection;
     private final ApiClient http;
@@ -65,12 +65,16 @@ final class StoreClient implements Source {
 
         private final int status;
 
+        /** The error code; empty in the response of a proxy. */
+        private final String code;
+
         /** The address of the leader, if the store has named one. */
         private final String leader;
 
-        Refusal(String message, int status, String leader) {
+        Refusal(String message, int status, String code, String leader) {
             super(message);
             this.status = status;
+            this.code = code;
             this.leader = leader;
         }
     }
@@ -126,7 +130,7 @@ final class StoreClient implements Source {
             return first(candidates(shard), store -> EntryRun.decode(get(store, path, ENTRIES_MS)), failures);
         } catch (IOException failed) {
             long gone = failures.stream()
-                    .filter(each -> each instanceof Refusal refusal && refusal.status == GONE)
+                    .filter(each -> each instanceof Refusal refusal && refusal.code.equals(ErrorCode.COMPACTED.code()))
                     .count();
             throw gone == 0
                     ? failed
@@ -245,9 +249,13 @@ final class StoreClient implements Source {
             if (response.statusCode() == 200) {
                 return response;
             }
+            Optional<JsonValue> problem = problem(response);
             throw new Refusal(
-                    store + ": status " + response.statusCode() + detail(response),
+                    store + ": status " + response.statusCode()
+                            + problem.map(json -> ", " + json.path("detail").asText())
+                                    .orElse(""),
                     response.statusCode(),
+                    problem.map(json -> json.path("code").asText()).orElse(""),
                     response.headers().firstValue("Ashlar-Leader").orElse(""));
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
@@ -255,11 +263,11 @@ final class StoreClient implements Source {
         }
     }
 
-    private static String detail(HttpResponse<InputStream> response) {
+    private static Optional<JsonValue> problem(HttpResponse<InputStream> response) {
         try {
-            return ", " + JsonValue.parse(bytes(response)).path("detail").asText();
+            return Optional.of(JsonValue.parse(bytes(response)));
         } catch (IOException notJson) {
-            return "";
+            return Optional.empty();
         }
     }
 }

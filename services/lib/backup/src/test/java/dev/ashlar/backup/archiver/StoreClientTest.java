@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +36,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class StoreClientTest {
     private static final Mark MARK = new Mark(new Position(7, 1, 2), 4, 0, 0);
+    private static final byte[] COMPACTED = "{\"code\":\"compacted\"}".getBytes(StandardCharsets.UTF_8);
 
     private final List<HttpServer> stores = new ArrayList<>();
     private final Map<Integer, Integer> statuses = new ConcurrentHashMap<>();
@@ -65,7 +67,7 @@ class StoreClientTest {
                                     Long.toString(System.currentTimeMillis() + clocksAheadMs.get(store)));
                 }
                 exchange.sendResponseHeaders(statuses.get(store), 0);
-                exchange.getResponseBody().write(MARK.encode());
+                exchange.getResponseBody().write(statuses.get(store) == 410 ? COMPACTED : MARK.encode());
                 exchange.close();
             });
             stores.get(i).start();
@@ -118,6 +120,14 @@ class StoreClientTest {
         assertThatThrownBy(() -> client.entries("c", 0, 1, 2))
                 .isInstanceOfSatisfying(Source.ReleasedException.class, released -> assertThat(released.isCertain)
                         .isEqualTo(isCertain));
+    }
+
+    @Test
+    void theStatusOfAProxyDoesNotProveThatEntriesAreReleased() {
+        stores.forEach(
+                store -> store.createContext("/v1/archive/entries", exchange -> FakeS3.send(exchange, 410, "gone")));
+
+        assertThatThrownBy(() -> client.entries("c", 0, 1, 2)).isExactlyInstanceOf(IOException.class);
     }
 
     @Test

@@ -16,7 +16,9 @@ import dev.ashlar.common.error.ErrorCode;
 public final class ProblemAnswer {
     public static final String MEDIA_TYPE = "application/problem+json";
 
-    private static final String TYPE = "https://ashlar.dev/problems/";
+    /** Prefix of the type of every problem. */
+    public static final String TYPE = "https://ashlar.dev/problems/";
+
     private static final CharSequence OPTIMIZED_TYPE = HttpHeaders.createOptimized(MEDIA_TYPE);
     private static final CharSequence EVENT_STREAM = HttpHeaders.createOptimized("text/event-stream");
     private static final long CLOSE_AFTER_MS = 500;

@@ -1,0 +1,57 @@
+package dev.ashlar.access.peer;
+
+import java.util.Map;
+
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+
+import dev.ashlar.access.answer.ProblemAnswer;
+
+/**
+ * Checks for whether a response comes from an Ashlar process. A proxy responds in the place of a process that dies during a
+ * request, with any status. Such a response is no refusal: the outcome is unknown, as if the connection had broken.
+ */
+public final class Responses {
+    private static final String HEADER_PREFIX = "Ashlar-";
+
+    private Responses() {}
+
+    /** Whether a response is an error with neither a header nor an error code of Ashlar. Every release sends one of the two. */
+    public static boolean isProxyError(int status, MultiMap headers, Buffer body) {
+        return isUnmarkedError(status, headers) && !hasErrorCode(headers, body);
+    }
+
+    /** Whether a response is an error whose origin only its body can prove. */
+    public static boolean isUnmarkedError(int status, MultiMap headers) {
+        return status / 100 != 2 && !isMarked(headers);
+    }
+
+    /** Whether a response has a header of Ashlar, such as a leader hint. */
+    public static boolean isMarked(MultiMap headers) {
+        for (Map.Entry<String, String> header : headers) {
+            if (header.getKey().regionMatches(true, 0, HEADER_PREFIX, 0, HEADER_PREFIX.length())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a response has the media type of Ashlar's errors, which some gateways use too. */
+    public static boolean isProblem(MultiMap headers) {
+        String type = headers.get(HttpHeaders.CONTENT_TYPE);
+        return type != null && type.startsWith(ProblemAnswer.MEDIA_TYPE);
+    }
+
+    /** The reason to report for a response that does not come from an Ashlar process. */
+    public static String describeProxy(int status) {
+        return "a proxy or another program responded with status " + status;
+    }
+
+    private static boolean hasErrorCode(MultiMap headers, Buffer body) {
+        // The response to HEAD declares a body without having one. Such a request changes nothing.
+        String length = headers.get(HttpHeaders.CONTENT_LENGTH);
+        boolean isOfHead = body.length() == 0 && length != null && !length.equals("0");
+        return isProblem(headers) && (isOfHead || body.toString().contains(ProblemAnswer.TYPE));
+    }
+}
