@@ -153,6 +153,7 @@ public class ArchiveRoute {
             throw new ApiException(ErrorCode.CONFLICT, "this store is not a member of that cluster");
         }
         if (replicas.format() < FORMAT_MIN) {
+            map.confirmBelowFormat(FORMAT_MIN);
             throw new ApiException(
                     ErrorCode.CONFLICT, "archiving needs data format " + FORMAT_MIN + ": run `ashlar finalize`");
         }

@@ -121,6 +121,7 @@ public class KeyScopes {
             return;
         }
         if (replicas.format() < KeyTableStatus.FORMAT) {
+            map.confirmBelowFormat(KeyTableStatus.FORMAT);
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");

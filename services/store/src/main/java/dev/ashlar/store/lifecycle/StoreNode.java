@@ -133,6 +133,8 @@ public class StoreNode {
         ConfigCheck.check(config);
         access.check();
         directory = openDirectory();
+        // Requests are served as soon as the shard map is loaded, and some of them depend on the format.
+        replicas.finalizedAt(directory.format());
         RegisterRequest identity = new RegisterRequest(
                 config.name(),
                 directory.diskId(),
@@ -251,7 +253,6 @@ public class StoreNode {
         if (!marker.crash().isEmpty()) {
             membership.report(new StoreEvent(EventKinds.STORE_CRASHED, marker.crash()));
         }
-        replicas.finalizedAt(directory.format());
         replicas.start(
                 storage,
                 new HostOptions(

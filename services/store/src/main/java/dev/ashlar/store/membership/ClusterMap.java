@@ -15,6 +15,8 @@ import dev.ashlar.common.cluster.RegisterResponse;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ShardInfo;
 import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Newest known shard map and addresses of the stores. A read costs one volatile read and may come from any thread; only
@@ -32,6 +34,7 @@ public class ClusterMap {
     private volatile List<CoordinatorInfo> coordinators = List.of();
     private volatile Optional<List<String>> problems = Optional.empty();
     private volatile boolean confirmed;
+    private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
     /** Whether the file is older than the map in memory, because the disk was full. */
@@ -60,6 +63,19 @@ public class ClusterMap {
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
     public boolean confirmed() {
         return confirmed;
+    }
+
+    /**
+     * Throws {@code no_leader} unless a coordinator has said that the cluster is below a data format. To be called before a final
+     * refusal for the format of this store's disk: a new disk has the first format, also in a finalized cluster.
+     */
+    public void confirmBelowFormat(int format) {
+        if (!confirmed || finalizedFormat >= format) {
+            throw new ApiException(
+                    ErrorCode.NO_LEADER,
+                    "this store has not adopted the data format of the cluster yet. Nothing was changed; retry, or use another store",
+                    1_000);
+        }
     }
 
     /** Number of shards of the cluster; 0 while it is unknown. */
@@ -123,6 +139,7 @@ public class ClusterMap {
             }
             unwritten = true;
         }
+        finalizedFormat = response.format();
         confirmed = true;
         onUpdate.run();
     }

@@ -33,6 +33,7 @@ import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.kv.row.KeyTableStatus;
+import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replicas;
 
 /**
@@ -50,6 +51,7 @@ class CopyRoute {
     private final EtcdBackends backends;
     private final LeaderCalls leader;
     private final Replicas replicas;
+    private final ClusterMap map;
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
     private final SetupCheck setup;
@@ -60,6 +62,7 @@ class CopyRoute {
             EtcdBackends backends,
             LeaderCalls leader,
             Replicas replicas,
+            ClusterMap map,
             RouteSupport calls,
             KeyspaceAudit audit,
             SetupCheck setup) {
@@ -67,6 +70,7 @@ class CopyRoute {
         this.backends = backends;
         this.leader = leader;
         this.replicas = replicas;
+        this.map = map;
         this.calls = calls;
         this.audit = audit;
         this.setup = setup;
@@ -108,6 +112,7 @@ class CopyRoute {
 
     private Future<ByteString> execute(String keyspace, CopyStep step, Actor actor) {
         if (replicas.format() < KeyTableStatus.FORMAT) {
+            map.confirmBelowFormat(KeyTableStatus.FORMAT);
             // The leader may run an older release, which would take the step for the first part of a backup.
             return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
         }

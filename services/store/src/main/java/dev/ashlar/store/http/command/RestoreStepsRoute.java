@@ -85,6 +85,7 @@ public class RestoreStepsRoute {
 
     private void requireFormat(int format, String what) {
         if (replicas.format() < format) {
+            map.confirmBelowFormat(format);
             throw new ApiException(
                     ErrorCode.CONFLICT,
                     what + " when the cluster is finalized: `ashlar finalize`. Nothing was changed");
