@@ -3,7 +3,10 @@ package dev.ashlar.acceptance.tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import java.util.Map;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -16,8 +19,8 @@ import dev.ashlar.acceptance.commits.Programs.Ended;
 import static dev.ashlar.acceptance.commits.Programs.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When {@code bin/native} builds and when it takes the cache. Scripts stand in for Maven, the builder and Docker. */
-class NativeCacheTest {
+/** When {@code bin/native} builds, takes the cache or refuses. Scripts stand in for Maven, the builder and Docker. */
+class NativeBuildTest {
     private static final String BUILT = "building the cli";
     private static final String EXECUTABLE = "services/tools/cli/target/ashlar";
 
@@ -37,8 +40,16 @@ class NativeCacheTest {
         module("lib/common", "parent");
         module("lib/raft", "common");
         program("uname", "if [ $1 = -s ]; then echo ${SYSTEM:-Linux}; else echo ${MACHINE:-x86_64}; fi");
-        program("mvn", "mkdir -p services/tools/cli/target");
-        program("docker", "[ $1 = info ] || native-image in-a-container \"$@\"");
+        program("mvn", "echo maven $*; mkdir -p services/tools/cli/target");
+        program("gcc", "exit ${GCC:-0}");
+        program("docker", """
+                case $* in
+                  --version) echo "${BRAND:-Docker} version 1" ;;
+                  info) echo "  $INFO" ;;
+                  info*) echo "${BYTES:-8000000000}" ;;
+                  *) [ -z "$NO_EMULATION" ] && native-image in-a-container "$@" ;;
+                esac
+                """);
         program("native-image", """
                 case $* in *--version) echo "native-image 25.${UPDATE:-0}"; exit ;; esac
                 echo "$*" > %1$s && chmod +x %1$s
@@ -100,6 +111,90 @@ class NativeCacheTest {
     }
 
     @Test
+    void anotherPlatformBuildsInAContainerOfThatPlatform() throws Exception {
+        ok("build", "MACHINE=aarch64", "NATIVE_MARCH=compatibility");
+
+        ok("current", "MACHINE=aarch64", "NATIVE_MARCH=compatibility", "PLATFORMS=linux/amd64");
+
+        assertThat(checkout.resolve(EXECUTABLE)).content().contains("in-a-container", "--platform=linux/amd64");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Linux,  Docker, seccomp,         --user \\d+:\\d+ -v .*:/project:z -w",
+        "Linux,  Docker, rootless,        --user 0 -v .*:/project:z -w",
+        "Darwin, Docker, Docker Desktop,  --user 0 -v .*:/project:z -w",
+        "Linux,  podman, rootless: false, --user \\d+:\\d+ -v .*:/project:z -w",
+        "Linux,  podman, rootless: true,  --user \\d+:\\d+ --userns=keep-id -v .*:/project:z -w",
+        "Darwin, podman, rootless: true,  --user \\d+:\\d+ --userns=keep-id -v .*:/project -w",
+    })
+    void theContainerMayWriteTheExecutable(String system, String brand, String info, String options) throws Exception {
+        ok("build", "PLATFORMS=linux/arm64", "SYSTEM=" + system, "BRAND=" + brand, "INFO=" + info);
+
+        assertThat(checkout.resolve(EXECUTABLE)).content().containsPattern(options);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GCC=1,                                    apt-get install build-essential zlib1g-dev",
+        "NATIVE_MEMORY=999999g,                    Build on a larger machine",
+        "NATIVE_MEMORY=much,                       not a size",
+        "SYSTEM=Darwin BYTES=1000000,              colima start --memory",
+        "SYSTEM=Darwin BYTES=1000000 BRAND=podman, podman machine set --memory",
+        "PLATFORMS=linux/arm64 NO_EMULATION=1,     qemu-user-static",
+        "MACHINE=riscv64,                          leave out NATIVE=1",
+    })
+    void aMachineThatCannotBuildIsRefusedBeforeMavenRuns(String variables, String advice) throws Exception {
+        Ended ended = run("build", variables.split(" "));
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).contains(advice).doesNotContain("maven");
+    }
+
+    @Test
+    void imagesHaveThePlatformOfTheirExecutables() throws Exception {
+        armServices();
+
+        assertThat(ok("images", "MACHINE=arm64")).contains("-Dquarkus.jib.platforms=linux/arm64");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ashlar-store-1.2.3-runner", "librocksdbjni-linux-aarch64.so"})
+    void aFileOfAnotherPlatformIsNotPushed(String file) throws Exception {
+        armServices();
+        elf("services/store/target/" + file, "3e00");
+
+        Ended ended = run("images", "MACHINE=arm64");
+
+        assertThat(ended.code()).isEqualTo(1);
+        assertThat(ended.text()).contains(file + " is for linux/amd64").doesNotContain("maven");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"dist", "run NATIVE=1", "test SUITE=native", "test SUITE=faults NATIVE=1"})
+    void macOsIsRefusedTheGoalsThatRunLinuxExecutables(String goal) throws Exception {
+        String path = "PATH=" + home.resolve("bin") + ":" + System.getenv("PATH");
+
+        Ended ended = Programs.run(ROOT, Map.of(), "env", "-i", path, "SYSTEM=Darwin", "sh", "-c", "make -n " + goal);
+
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.text()).contains("only on Linux", "make dev-image");
+    }
+
+    private void armServices() throws Exception {
+        for (String service : List.of("store", "coordinator")) {
+            elf("services/%1$s/target/ashlar-%1$s-1.2.3-runner".formatted(service), "b700");
+            elf("services/" + service + "/target/librocksdbjni-linux-aarch64.so", "b700");
+        }
+    }
+
+    private void elf(String name, String machine) throws Exception {
+        write(name, "");
+        Files.write(checkout.resolve(name), HexFormat.of().parseHex("7f454c46" + "00".repeat(14) + machine + "0100"));
+        assertThat(checkout.resolve(name).toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
     void theCacheKeepsTenEntriesOfAName() throws Exception {
         String script =
                 "ASHLAR_CACHE=cache; . bin/cache.sh; for n in {1..12}; do cached tool $n true; done; ls cache/tool";
@@ -116,6 +211,7 @@ class NativeCacheTest {
     private Ended run(String command, String... variables) throws Exception {
         List<String> line = new ArrayList<>(List.of("env", "-i", "HOME=" + home, "GRAALVM_HOME=" + home));
         line.add("PATH=" + home.resolve("bin") + ":" + System.getenv("PATH"));
+        line.add("NATIVE_MEMORY=64m");
         line.addAll(List.of(variables));
         line.addAll(List.of("bin/native", command, "cli"));
         return Programs.run(checkout, Map.of(), line.toArray(String[]::new));
