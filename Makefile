@@ -1,6 +1,6 @@
 # `make` or `make help` lists the targets. The recipes are in bin/*.mk.
 .DEFAULT_GOAL := help
-.PHONY: help run demo build test lint format generate install-client bench e2e native-build dist images publish
+.PHONY: help run demo build test lint format generate install-client bench e2e native-build dist images dev-image publish
 .PHONY: release promote rollback scale switch recover keyspace cluster
 
 include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk bin/release.mk
@@ -9,7 +9,7 @@ include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk bin/release.mk
 help: ## List the targets
 	@awk -F':.*## ' '/^##@/{printf "\n%s\n", substr($$0, 5)} /^[a-z0-9-]+:.*## /{printf "  %-16s%s\n", $$1, $$2}' Makefile
 	@printf '\nSUITE: %s\nNAME:  %s\n' '$(TEST_SUITES)' '$(BENCHMARKS)' | fold -s -w 120
-run: build $(if $(NATIVE),native-build) ## A cluster on this machine: 3 stores, 3 coordinators (NATIVE=1, ARGS='--stores 5')
+run: $(if $(NATIVE),native-build) build ## A cluster on this machine: 3 stores, 3 coordinators (NATIVE=1, ARGS='--stores 5')
 	@bin/ashlar dev $(if $(NATIVE),--native) $(ARGS)
 demo: demo-prerequisites $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollouts and a recovery through Argo CD, on kind (ACT=2, NATIVE=1; docs/demo.md)
 	@JAVA_HOME="$(JDK)" NATIVE=$(NATIVE) services/tests/e2e/demo $(DRILLS)
@@ -27,7 +27,8 @@ e2e: ## Deploy to a real cluster through Argo CD and run drills (NATIVE=1, DRILL
 ##@ Ship
 native-build: ## Build the native executables (GRAALVM_HOME; EXECUTABLES=store for one; NATIVE_LEVEL=b for speed)
 dist: ## An archive of the native executables, which needs no Java
-images: ## Build and push both images (REGISTRY, TAG, NATIVE=1, PLAIN_HTTP=true)
+images: ## Build and push both images (REGISTRY, TAG, NATIVE=1, PLATFORMS, PLAIN_HTTP=true)
+dev-image: ## One container for development and tests, into Docker or Podman (PUSH=1 REGISTRY=... pushes it)
 publish: ## Push both images and the Helm chart (REGISTRY, TAG)
 artifacts: ## The files of a release, with checksums and an SBOM (docs/releasing.md)
 

@@ -31,6 +31,7 @@ public final class DevCommand implements Command {
     private boolean fresh;
     private boolean nativeExecutables;
     private boolean etcd;
+    private boolean listenAll;
 
     @Override
     public Syntax syntax() {
@@ -53,6 +54,7 @@ public final class DevCommand implements Command {
                 .flag(
                         "--etcd",
                         "Require etcd's API, on ports 2379 + i. Without it, a taken port or older data leaves the API off.")
+                .flag("--listen-all", "Listen on all addresses, as in a container. Anybody who connects has full access.")
                 .flag("--fresh", "Delete the data of earlier runs first.")
                 .flag("--native", "In a checkout: run native executables (services/*/target/*-runner) instead of jars.")
                 .examples(
@@ -75,6 +77,7 @@ public final class DevCommand implements Command {
         fresh = given.has("--fresh");
         nativeExecutables = given.has("--native");
         etcd = given.has("--etcd");
+        listenAll = given.has("--listen-all");
         options();
         Map<Service, List<String>> programs = ServicePrograms.of(root.terminal(), nativeExecutables);
         try (DevDirectory directory = DevDirectory.open(data)) {
@@ -93,7 +96,7 @@ public final class DevCommand implements Command {
 
     private DevOptions options() {
         try {
-            return new DevOptions(stores, coordinators, shards, data, new PortPlan(portOffset), etcd);
+            return new DevOptions(stores, coordinators, shards, data, new PortPlan(portOffset), etcd, listenAll);
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.USAGE, e.getMessage());
         }

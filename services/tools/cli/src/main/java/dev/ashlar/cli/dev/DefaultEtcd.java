@@ -29,8 +29,7 @@ public final class DefaultEtcd {
                     + " again.");
             return options;
         }
-        DevOptions with = new DevOptions(
-                options.stores(), options.coordinators(), options.shards(), options.data(), options.ports(), true);
+        DevOptions with = options.withEtcd();
         List<Integer> taken = new ArrayList<>(PortCheck.taken(with));
         taken.removeAll(PortCheck.taken(options));
         if (taken.isEmpty()) {

@@ -16,8 +16,9 @@ import dev.ashlar.launch.Service;
  * @param shards 1 to {@link Limits#SHARDS_MAX}; fixed once the cluster has been made
  * @param data where data, logs and process files go
  * @param etcd whether the stores serve etcd's API, too
+ * @param listenAll whether the APIs and the management ports listen on all addresses, and not only on loopback
  */
-public record DevOptions(int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd) {
+public record DevOptions(int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd, boolean listenAll) {
     public DevOptions {
         atMost("stores", stores, PortPlan.PROCESSES_PER_KIND_MAX);
         atMost("coordinators", coordinators, PortPlan.PROCESSES_PER_KIND_MAX);
@@ -25,6 +26,19 @@ public record DevOptions(int stores, int coordinators, int shards, Path data, Po
         if (etcd && ports.etcd(0) < PortPlan.LOWEST_PORT) {
             throw new IllegalArgumentException("with this port offset, etcd's API has no port of its own");
         }
+    }
+
+    /** Options for a cluster on loopback. */
+    DevOptions(int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd) {
+        this(stores, coordinators, shards, data, ports, etcd, false);
+    }
+
+    DevOptions withEtcd() {
+        return new DevOptions(stores, coordinators, shards, data, ports, true, listenAll);
+    }
+
+    DevOptions withPorts(PortPlan other) {
+        return new DevOptions(stores, coordinators, shards, data, other, etcd, listenAll);
     }
 
     private static void atMost(String what, int number, int max) {

@@ -21,7 +21,7 @@ final class Guard implements Closeable {
             while read -r word pid; do
               case $word in
                 add) pids="$pids$pid " ;;
-                drop) pids=$(printf '%s' "$pids" | sed "s/ $pid / /") ;;
+                drop) pids="${pids%% $pid *} ${pids#* $pid }" ;;
                 done) exit 0 ;;
               esac
             done

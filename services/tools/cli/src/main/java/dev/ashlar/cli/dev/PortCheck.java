@@ -80,14 +80,7 @@ final class PortCheck {
         for (int step = 1; step <= 20; step++) {
             int offset = options.ports().offset() + step * OFFSET_STEP;
             if (offset <= PortPlan.OFFSET_MAX
-                    && taken(new DevOptions(
-                                    options.stores(),
-                                    options.coordinators(),
-                                    options.shards(),
-                                    options.data(),
-                                    new PortPlan(offset),
-                                    options.etcd()))
-                            .isEmpty()) {
+                    && taken(options.withPorts(new PortPlan(offset))).isEmpty()) {
                 return OptionalInt.of(offset);
             }
         }

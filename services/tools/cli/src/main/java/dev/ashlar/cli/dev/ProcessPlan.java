@@ -29,6 +29,11 @@ public final class ProcessPlan {
         ClusterPlan cluster = options.plan();
         Map<String, String> environment = cluster.environment(service, ordinal);
 
+        if (options.listenAll()) {
+            // etcd's port follows the HTTP port. Raft stays on loopback.
+            environment.put("QUARKUS_HTTP_HOST", "0.0.0.0");
+            environment.put("QUARKUS_MANAGEMENT_HOST", "0.0.0.0");
+        }
         if (service == Service.STORE) {
             // By default a store takes its share of the container; here they are several in one.
             environment.put("ASHLAR_BLOCK_CACHE_BYTES", Integer.toString(ROCKSDB_BYTES));

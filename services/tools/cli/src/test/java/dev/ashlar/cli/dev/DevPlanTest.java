@@ -63,6 +63,16 @@ class DevPlanTest {
     }
 
     @Test
+    void listenAllOpensTheApisButNotRaft() {
+        DevOptions asked = new DevOptions(1, 1, 1, Path.of("data"), new PortPlan(0), false, true).withEtcd();
+
+        assertThat(ProcessPlan.of(asked, PROGRAMS)).hasSize(2).allSatisfy(process -> assertThat(process.environment())
+                .containsEntry("QUARKUS_HTTP_HOST", "0.0.0.0")
+                .containsEntry("QUARKUS_MANAGEMENT_HOST", "0.0.0.0")
+                .containsEntry("ASHLAR_PEER_HOST", "127.0.0.1"));
+    }
+
+    @Test
     void everythingBindsToLoopbackAndKnowsAllCoordinators() {
         List<ProcessSpec> plan = ProcessPlan.of(options(2, 3, 100), PROGRAMS);
         assertThat(plan)
