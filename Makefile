@@ -16,7 +16,7 @@ demo: demo-prerequisites $(STAMP) $(if $(NATIVE),$(NATIVE_STAMP)) ## Watch rollo
 
 ##@ Build and test
 build: ## Build the jars, without tests
-test: $(call chosen,test,SUITE,all,$(TEST_SUITES)) ## Build everything and run its tests, or one SUITE (docs/testing.md)
+test: $(call chosen,test,SUITE,default,$(TEST_SUITES)) ## Build everything and run the quick tests; SUITE=all or another suite for more (docs/testing.md)
 lint: ## Check the scripts with shellcheck, ruff, mypy, eslint and go vet
 format: ## Format the code and sort imports
 generate: settings manifests ## Write the generated files: docs/settings.md and gitops/base

@@ -1,6 +1,6 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := all modules acceptance quick faults partial-faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := default all modules acceptance quick faults partial-faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) test-measure drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
@@ -13,18 +13,30 @@ ON_NATIVE = $(if $(NATIVE),-Dashlar.acceptance.native=true)
 PROGRAMS = build $(if $(NATIVE),$(NATIVE_STAMP) $(NATIVE_CLI))
 
 # $(call tagged,EXPRESSION,MAVEN ARGUMENTS): the acceptance tests with these JUnit tags; at least one must run.
-# `make test` runs those without a tag. The target `build` has compiled the main sources.
+# The suite `acceptance` runs those without a tag. The target `build` has compiled the main sources.
 tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.main.skip -Denforcer.skip test \
   -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false -Dacceptance.forks=$(FORKS) \
   -Dtest='$(TESTS)' -Dgroups='$1' $2 && \
   { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
 
+FEW_SEEDS = -Dsim.histories=100 -Dashlar.sim.histories=8 -Dashlar.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
+
+test-default: TESTS = SmokeTest,LinksTest
+test-default: jdk
+	$(CLEAR_REPORTS)
+	@$(MVN) -T2 -Dquick verify -Dacceptance.skip=true -DexcludedGroups=slow $(FEW_SEEDS) && \
+	  mkdir -p target && touch $(STAMP) && $(call tagged,none()); status=$$?; echo; bin/test-summary; \
+	  echo; echo 'Left out: quality gates, slow tests, most seeds and cluster tests, scripts, manifests. Run: make test SUITE=all'; \
+	  exit $$status
+
 test-all: jdk
 	@$(MAKE) --no-print-directory test-modules && $(MAKE) --no-print-directory test-acceptance; status=$$?; echo; bin/test-summary; exit $$status
 
 # Two modules at a time. The acceptance tests are only compiled here, with the quality gates.
+# Error Prone runs only in a compilation, which Maven would skip for the classes of a build without the gates.
 test-modules: jdk
 	$(CLEAR_REPORTS)
+	@find services -path '*/target/*classes/*.class' -delete
 	$(MVN) -T2 verify -Dacceptance.skip=true -Dsim.dir=$(HISTORIES_DIR)
 	@mkdir -p target && touch $(STAMP)
 
@@ -79,7 +91,7 @@ TESTS_OF_cli := dev/ashlar/cli/**/*Test,dev/ashlar/launch/**/*Test,dev/ashlar/be
 test-quick: jdk
 	$(CLEAR_REPORTS)
 	$(MVN) -q test $(if $(MODULE),-pl :ashlar-$(or $(MODULE_OF_$(MODULE)),$(MODULE)) -am -Dtest='$(or $(TESTS_OF_$(MODULE)),dev/ashlar/$(MODULE)/**/*Test)',-T2 -pl '!services/tests/acceptance') \
-	  -Dsurefire.failIfNoSpecifiedTests=false -Dsim.histories=500 $(if $(filter raft,$(MODULE)),-Dashlar.sim.seeds=8)
+	  -Dsurefire.failIfNoSpecifiedTests=false $(FEW_SEEDS)
 	@bin/test-summary
 
 HISTORIES ?= 5000

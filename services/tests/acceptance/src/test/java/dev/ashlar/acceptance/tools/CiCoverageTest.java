@@ -31,8 +31,8 @@ class CiCoverageTest {
     @Test
     void everySuiteRuns() {
         List<String> covered = suitesThatRun();
-        assertThat(steps).contains("\nmake test\n");
-        covered.addAll(List.of("all", "modules", "acceptance"));
+        assertThat(steps).contains("\nmake test\nmake test SUITE=all\n");
+        covered.addAll(List.of("default", "modules", "acceptance"));
         assertThat(tagsOf("faults")).containsAll(tagsOf("campaigns"));
         covered.add("campaigns");
 

@@ -54,7 +54,9 @@ public final class DevCommand implements Command {
                 .flag(
                         "--etcd",
                         "Require etcd's API, on ports 2379 + i. Without it, a taken port or older data leaves the API off.")
-                .flag("--listen-all", "Listen on all addresses, as in a container. Anybody who connects has full access.")
+                .flag(
+                        "--listen-all",
+                        "Listen on all addresses, as in a container. Anybody who connects has full access.")
                 .flag("--fresh", "Delete the data of earlier runs first.")
                 .flag("--native", "In a checkout: run native executables (services/*/target/*-runner) instead of jars.")
                 .examples(

@@ -149,8 +149,10 @@ public final class DevCluster {
             out.println("  export ASHLAR_ENDPOINT=" + stores.getFirst());
         }
         out.println("  " + Programs.find().commandLine() + " status");
-        if (options.stores() > 2) { out.println("  " + Programs.find().commandLine()
-                + " status --watch    then `kill` the pids of two stores: one waits for the other"); }
+        if (options.stores() > 2) {
+            out.println("  " + Programs.find().commandLine()
+                    + " status --watch    then `kill` the pids of two stores: one waits for the other");
+        }
         out.println();
         out.println("Ctrl-C stops everything; the next run finds the data.");
         out.flush();

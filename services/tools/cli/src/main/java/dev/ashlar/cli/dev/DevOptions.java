@@ -18,7 +18,8 @@ import dev.ashlar.launch.Service;
  * @param etcd whether the stores serve etcd's API, too
  * @param listenAll whether the APIs and the management ports listen on all addresses, and not only on loopback
  */
-public record DevOptions(int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd, boolean listenAll) {
+public record DevOptions(
+        int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd, boolean listenAll) {
     public DevOptions {
         atMost("stores", stores, PortPlan.PROCESSES_PER_KIND_MAX);
         atMost("coordinators", coordinators, PortPlan.PROCESSES_PER_KIND_MAX);
