@@ -81,7 +81,9 @@ final class GroupPort implements RaftNodeExecutor, Transport {
     private RaftReplica owner;
     private boolean commitIndexScheduled;
     private boolean delaysCommitIndex = true;
-    private boolean handling;
+    /** The sender of the message that is being handled, or null. */
+    private RaftEndpoint requester;
+
     private long echoNanos;
     private long votedNanos;
     private HeartbeatTask heartbeat;
@@ -156,21 +158,20 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         peerClocks.computeIfAbsent(peer, _ -> new PeerClock()).received(sentNanos, engine.now());
     }
 
-    /** Handles a message. Messages sent meanwhile are responses to it and echo its send time. */
-    void handle(long sentNanos, Runnable handler) {
-        handling = true;
+    /** Handles a message. Responses to its sender echo its send time, which means nothing to any other replica. */
+    void handle(RaftEndpoint sender, long sentNanos, Runnable handler) {
+        requester = sender;
         echoNanos = sentNanos;
         try {
             handler.run();
         } finally {
-            handling = false;
-            echoNanos = 0;
+            requester = null;
         }
     }
 
     @Override
     public void execute(Runnable task) {
-        if (handling) {
+        if (requester != null) {
             run(task);
         } else {
             engine.local(() -> run(task));
@@ -241,7 +242,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         } else {
             if (!owner.isStopped()) {
                 owner.checkLeadership();
-                owner.elections().challengeAsLearner();
+                owner.elections().challenge(owner.witness().isPresent() || owner.applier().hangs());
             }
             if (owner.leads()) {
                 withoutDelay(() -> run(new LeaderHeartbeat(owner.node())));
@@ -288,7 +289,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         }
         Member to = Endpoint.memberOf(target);
         boolean request = message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest;
-        long echo = request ? echoOfLeader(target) : echoNanos;
+        long echo = request ? echoOfLeader(target) : target.equals(requester) ? echoNanos : 0;
         Envelope envelope = new Envelope(group, local.replicaId(), to.replicaId(), engine.now(), echo);
         if (message instanceof AppendEntriesSuccessResponse answer && waitsForSlowDisk(answer)) {
             if (log.termSync() <= engine.outbox().durableSync()) {

@@ -73,6 +73,9 @@ final class Inbox {
         if (group.isStopped()
                 || envelope.toReplica() != group.local().replicaId()
                 || port.isElectionBlocked(message)
+                || (message instanceof InstallSnapshotRequest chunk && !chunk.isSenderLeader())
+                || (message instanceof InstallSnapshotResponse && !group.leads())
+                || echoesAnotherClock(envelope, message)
                 || (message instanceof TriggerLeaderElectionRequest
                         && (port.diskHangs() || group.applier().hangs()))) {
             return;
@@ -109,7 +112,7 @@ final class Inbox {
             case InstallSnapshotRequest request -> {
                 status.leaderCommitted(request.getSnapshotIndex());
                 if (snapshots.isReady(group, request)) {
-                    port.handle(envelope.sentNanos(), () -> group.log()
+                    port.handle(message.getSender(), envelope.sentNanos(), () -> group.log()
                             .installing(() -> group.node().handle(request)));
                 }
                 return;
@@ -150,7 +153,15 @@ final class Inbox {
             default -> {}
         }
         RaftMessage ours = handled;
-        port.handle(envelope.sentNanos(), () -> group.node().handle(ours));
+        port.handle(message.getSender(), envelope.sentNanos(), () -> group.node().handle(ours));
+    }
+
+    /** Whether a response that could support the lease echoes a time that this machine has not reached. */
+    private boolean echoesAnotherClock(Envelope envelope, RaftMessage message) {
+        boolean supportsLease = message instanceof AppendEntriesSuccessResponse
+                || message instanceof AppendEntriesFailureResponse
+                || (message instanceof LeaseRenewal renewal && renewal.isResponse());
+        return supportsLease && envelope.echoNanos() != 0 && envelope.echoNanos() - engine.now() > 0;
     }
 
     private void leaderHeard(AppendEntriesRequest request, long echoNanos) {

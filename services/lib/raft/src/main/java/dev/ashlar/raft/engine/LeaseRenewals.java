@@ -44,7 +44,7 @@ final class LeaseRenewals {
         if (isTermDurable && request.term() == raft.term() && request.sender().equals(raft.leader())) {
             group.node().leaderHeartbeatReceived();
             group.elections().leaderHeard(engine.now());
-            port.handle(sentNanos, () -> port.send(request.sender(), message(true)));
+            port.handle(request.sender(), sentNanos, () -> port.send(request.sender(), message(true)));
         }
     }
 

@@ -15,8 +15,9 @@ import io.microraft.model.message.RaftMessage;
  * while an entry stays uncommitted and another voter requests pre-votes. Its {@link VotePromise} then runs out as usual.
  * Without such a voter no other leader could commit either, and the leader stays to serve reads.
  *
- * <p>A voter that has missed its promotion takes itself for a learner, and requests no pre-votes. So every learner
- * without a leader sends a {@linkplain #challenge challenge}, which counts where the learner is known as a voter.
+ * <p>Some voters request no pre-votes: a {@link Witness}, a voter whose apply thread hangs, and a voter that has missed
+ * its promotion and takes itself for a learner. Without a leader, they send a {@linkplain #challenge challenge}
+ * instead, which counts where the sender is known as a voter.
  *
  * <p>Engine thread only.
  */
