@@ -81,7 +81,9 @@ final class Elections {
     /** Sends the challenge of {@link StalledLeader} to the voters, if this replica has lost its leader and cannot campaign. */
     void challenge(boolean isUnfit) {
         RaftState raft = node.state();
-        if ((raft.role() == RaftRole.LEARNER || (isUnfit && raft.isVotingMember(raft.localEndpoint()))) && raft.term() > 0 && raft.leader() == null) {
+        if ((raft.role() == RaftRole.LEARNER || (isUnfit && raft.isVotingMember(raft.localEndpoint())))
+                && raft.term() > 0
+                && raft.leader() == null) {
             raft.remoteVotingMembers().forEach(voter -> node.send(voter, StalledLeader.challenge(node)));
         }
     }

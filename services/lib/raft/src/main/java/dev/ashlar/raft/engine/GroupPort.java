@@ -242,7 +242,9 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         } else {
             if (!owner.isStopped()) {
                 owner.checkLeadership();
-                owner.elections().challenge(owner.witness().isPresent() || owner.applier().hangs());
+                owner.elections()
+                        .challenge(
+                                owner.witness().isPresent() || owner.applier().hangs());
             }
             if (owner.leads()) {
                 withoutDelay(() -> run(new LeaderHeartbeat(owner.node())));

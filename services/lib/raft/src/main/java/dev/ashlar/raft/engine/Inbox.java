@@ -153,7 +153,8 @@ final class Inbox {
             default -> {}
         }
         RaftMessage ours = handled;
-        port.handle(message.getSender(), envelope.sentNanos(), () -> group.node().handle(ours));
+        port.handle(
+                message.getSender(), envelope.sentNanos(), () -> group.node().handle(ours));
     }
 
     /** Whether a response that could support the lease echoes a time that this machine has not reached. */

@@ -501,7 +501,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
 
     private void becomeWitness(String reason) {
         leadership.endLease();
-        witness = Optional.of(new Witness(id, engine, timing));
+        witness = Optional.of(new Witness(id, engine, timing, node.state().log().lastLogOrSnapshotIndex()));
         stateFault = reason;
         engine.touch(this);
         // Posted, because MicroRaft is still running the task that failed.

@@ -12,7 +12,8 @@ import dev.ashlar.raft.wire.Entry;
  * stores entries, so that its group keeps a quorum until the replica is rebuilt (ADR 011).
  *
  * <ol>
- *   <li>The log cannot release entries that the state lacks, so a witness accepts a limited amount of them.
+ *   <li>The log cannot release entries that the state lacks, so a witness accepts a limited amount of new ones.
+ *       Restarts renew that allowance only until the log is crowded, or has twice the limit of entries.
  *   <li>A witness asks for no votes, with one exception. It must refuse a candidate with a shorter log (S1), so a group
  *       in which only witnesses have the newest entries could elect nobody. After refusing such candidates for an
  *       election timeout, the witness campaigns. If it wins, it only replicates its log, until {@link DamageHandOver}
@@ -24,13 +25,15 @@ import dev.ashlar.raft.wire.Entry;
 final class Witness {
     private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
 
-    /** Maximum number of entries that a witness commits. A restart needs about 150 bytes of heap for each. */
+    /** Maximum number of new entries that a witness commits. A restart needs about 150 bytes of heap for each. */
     private static final long ENTRIES_MAX = 8L * Timing.SNAPSHOT_EVERY_ENTRIES;
 
     private final int group;
     private final Engine engine;
     private final long electionTimeoutNanos;
+    private final long earlierIndex;
 
+    private long earlierEntries;
     private long entries;
     private long bytes;
     private boolean hasWarned;
@@ -40,9 +43,11 @@ final class Witness {
 
     private long lastRefusalNanos;
 
-    Witness(int group, Engine engine, Timing timing) {
+    /** @param earlierIndex the end of the log when the state failed; a restart commits earlier entries again */
+    Witness(int group, Engine engine, Timing timing, long earlierIndex) {
         this.group = group;
         this.engine = engine;
+        this.earlierIndex = earlierIndex;
         this.electionTimeoutNanos = timing.electionTimeoutNanos();
         this.lastRefusalNanos = engine.now() - 2 * electionTimeoutNanos;
         this.firstRefusalNanos = lastRefusalNanos;
@@ -50,12 +55,16 @@ final class Witness {
 
     /** Counts a committed entry that the state does not get. */
     void skipped(Entry entry) {
-        entries++;
-        bytes += entry.payloadBytes();
+        if (entry.getIndex() <= earlierIndex) {
+            earlierEntries++;
+        } else {
+            entries++;
+            bytes += entry.payloadBytes();
+        }
         if (!hasWarned && isFull()) {
             hasWarned = true;
             LOG.warn(
-                    "group {}: the damaged replica has reached its limit at {} entries and {} bytes. It still votes,"
+                    "group {}: the damaged replica has reached its limit at {} new entries and {} bytes. It still votes,"
                             + " but writes need a majority without it: bring all other replicas back",
                     group,
                     entries,
@@ -66,6 +75,7 @@ final class Witness {
     /** Whether this witness must accept no further entries. */
     boolean isFull() {
         return entries >= ENTRIES_MAX
+                || earlierEntries + entries >= 2 * ENTRIES_MAX
                 || bytes >= engine.log().targetBytes()
                 || engine.log().crowded();
     }
