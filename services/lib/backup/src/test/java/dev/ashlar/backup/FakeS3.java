@@ -158,13 +158,14 @@ public final class FakeS3 implements AutoCloseable {
                 uploads.remove(key).values().forEach(whole::writeBytes);
                 objects.put(key, whole.toByteArray());
                 markers.put(key, markers.get("upload " + key));
-                send(exchange, 200, "<CompleteMultipartUploadResult/>");
+                send(exchange, 200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>");
             }
             case "abort", "delete" -> {
                 (operation.equals("abort") ? uploads : objects).remove(key);
                 send(exchange, 204, "");
             }
             case "head" -> {
+                exchange.getResponseHeaders().set("Content-Length", "" + objects.getOrDefault(key, new byte[0]).length);
                 exchange.getResponseHeaders().set(MARKER, markers.getOrDefault(key, "none"));
                 send(exchange, objects.containsKey(key) ? 200 : 404, "");
             }

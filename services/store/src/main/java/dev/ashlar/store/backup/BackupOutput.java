@@ -6,7 +6,6 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
@@ -44,12 +43,7 @@ final class BackupOutput {
             try (FileChannel synced = FileChannel.open(part, StandardOpenOption.WRITE)) {
                 synced.force(true);
             }
-            Files.move(part, output, StandardCopyOption.ATOMIC_MOVE);
-            // The disks of the cluster may be deleted next.
-            try (FileChannel directory =
-                    FileChannel.open(output.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-                directory.force(true);
-            }
+            Download.publish(part, output);
             return summaries;
         } finally {
             Files.deleteIfExists(part);

@@ -34,7 +34,8 @@ public final class Download {
         try (InputStream in = stores.stream(PATH + excluded.inQuery())) {
             Contents contents = Contents.verify(new Tee(in, out), progress);
             if (contents.keyspaces().stream().anyMatch(saved -> excluded.names().contains(saved.name()))) {
-                throw new IOException("a store before 0.4.0 cannot exclude a keyspace: finish the upgrade first");
+                throw new IOException("a store before 0.4.0, or a coordinator before 0.5.0, cannot exclude a keyspace:"
+                        + " finish the upgrade first");
             }
             out.flush();
             return contents;
@@ -52,6 +53,14 @@ public final class Download {
             return contents;
         } finally {
             Files.deleteIfExists(part);
+        }
+    }
+
+    /** Gives a synced file its name, and syncs that too: older backups, or the cluster's disks, may be deleted next. */
+    public static void publish(Path part, Path file) throws IOException {
+        Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+            directory.force(true);
         }
     }
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,19 +60,19 @@ final class BackupJob {
     }
 
     private int backUp() throws IOException, InterruptedException {
-        tidy();
+        deleteParts();
         Path file = directory.resolve(StoredBackup.newName());
         Path part = Download.part(file);
         try (ApiClient stores = settings.stores()) {
             if (download(stores, part).shortcoming().isPresent()) {
                 return withoutKeys();
             }
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            Download.publish(part, file);
         } finally {
             Files.deleteIfExists(part);
         }
         long bytes = Files.size(file);
-        System.out.println("backup: " + file + ", " + bytes + " bytes, " + tidy() + " older ones deleted");
+        System.out.println("backup: " + file + ", " + bytes + " bytes, " + deleteOld() + " older ones deleted");
         return copy();
     }
 
@@ -133,13 +132,16 @@ final class BackupJob {
         };
     }
 
-    /** Deletes partial files and all backups but the newest ones; returns the number of deleted backups. */
-    private int tidy() throws IOException {
+    private void deleteParts() throws IOException {
         try (DirectoryStream<Path> parts = Files.newDirectoryStream(directory, "ashlar-*.part")) {
             for (Path part : parts) {
                 Files.delete(part);
             }
         }
+    }
+
+    /** Deletes all backups but the newest ones, and returns their number. */
+    private int deleteOld() throws IOException {
         List<Path> old = backups().stream().skip(settings.keptInVolume()).toList();
         for (Path file : old) {
             Files.delete(file);

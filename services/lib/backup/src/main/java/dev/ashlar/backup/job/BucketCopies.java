@@ -1,6 +1,7 @@
 package dev.ashlar.backup.job;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -27,8 +28,9 @@ final class BucketCopies {
         Set<String> present =
                 new HashSet<>(remote.stream().map(StoredBackup::name).toList());
         for (String name : wanted) {
-            if (!present.contains(name)) {
-                bucket.put(directory.resolve(name));
+            Path file = directory.resolve(name);
+            if (!present.contains(name) || (Files.isReadable(file) && bucket.hasCutCopyOf(file))) {
+                bucket.put(file);
                 System.out.println("backup: copied to " + bucket.address(name));
             }
         }

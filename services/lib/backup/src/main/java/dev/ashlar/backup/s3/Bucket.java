@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -29,7 +31,7 @@ import dev.ashlar.backup.file.StoredBackup;
 public final class Bucket implements AutoCloseable {
     private static final Duration STALL = Duration.ofSeconds(60);
     /** Covers the header of a backup, which has its time. */
-    private static final String HEADER_RANGE = "bytes=0-4095";
+    private static final int HEADER_BYTES = 4_096;
 
     private static final int ATTEMPTS = 6;
 
@@ -103,7 +105,7 @@ public final class Bucket implements AutoCloseable {
                             ? new byte[0]
                             : s3.getObjectAsBytes(request -> request.bucket(location.bucket())
                                             .key(object.key())
-                                            .range(HEADER_RANGE))
+                                            .range("bytes=0-" + (HEADER_BYTES - 1)))
                                     .asByteArray());
         } catch (S3Exception refused) {
             if (refused.awsErrorDetails() != null
@@ -115,12 +117,28 @@ public final class Bucket implements AutoCloseable {
     }
 
     public boolean exists(String name) throws IOException {
+        return head(name).isPresent();
+    }
+
+    /** Whether an object has a file's name and only the first part of its content, as a faulty upload may leave it. */
+    public boolean hasCutCopyOf(Path file) throws IOException {
+        String name = file.getFileName().toString();
+        if (head(name).map(HeadObjectResponse::contentLength).orElse(Long.MAX_VALUE) >= Files.size(file)) {
+            return false;
+        }
+        byte[] start = read(name, HEADER_BYTES).orElse(new byte[0]);
+        try (InputStream in = Files.newInputStream(file)) {
+            return Arrays.equals(start, in.readNBytes(start.length));
+        }
+    }
+
+    private Optional<HeadObjectResponse> head(String name) throws IOException {
         try {
-            s3.headObject(request -> request.bucket(location.bucket()).key(location.folder() + name));
-            return true;
+            return Optional.of(
+                    s3.headObject(request -> request.bucket(location.bucket()).key(location.folder() + name)));
         } catch (SdkException failed) {
             if (failed instanceof S3Exception refused && refused.statusCode() == NOT_FOUND) {
-                return false;
+                return Optional.empty();
             }
             throw failure(address(name), failed);
         }
@@ -132,7 +150,7 @@ public final class Bucket implements AutoCloseable {
     }
 
     private Upload upload(String name, PartSizes sizes) throws IOException {
-        return new Upload(s3, location.bucket(), location.folder() + name, address(name), sizes);
+        return new Upload(s3, location.bucket(), location.folder() + name, address(name), sizes, retries);
     }
 
     /** Copies a file into the folder, under its own name. */

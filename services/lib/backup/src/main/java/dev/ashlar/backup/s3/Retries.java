@@ -51,7 +51,7 @@ record Retries(int attempts, Duration firstPause) {
             Thread.sleep(backoff().computeDelay(attempt));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the download was interrupted");
+            throw new InterruptedIOException("the transfer was interrupted");
         }
     }
 

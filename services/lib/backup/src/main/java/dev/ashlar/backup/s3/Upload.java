@@ -7,12 +7,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import javax.xml.stream.XMLStreamException;
 
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.NoSuchUploadException;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -38,19 +42,23 @@ public final class Upload extends OutputStream {
     private final String address;
     private final String id;
     private final PartSizes sizes;
+    private final Retries retries;
     private final List<CompletedPart> parts = new ArrayList<>();
     private final Thread atExit = new Thread(this::abortAtExit, "abort-upload");
     private final String marker = UUID.randomUUID().toString();
     private byte[] part;
     private int filled;
+    private long sentBytes;
     private volatile boolean ended;
 
-    Upload(S3Client s3, String bucket, String key, String address, PartSizes sizes) throws IOException {
+    Upload(S3Client s3, String bucket, String key, String address, PartSizes sizes, Retries retries)
+            throws IOException {
         this.s3 = s3;
         this.bucket = bucket;
         this.key = key;
         this.address = address;
         this.sizes = sizes;
+        this.retries = retries;
         this.part = new byte[sizes.bytesOf(1)];
         try {
             this.id = s3.createMultipartUpload(request -> request.bucket(bucket)
@@ -82,27 +90,50 @@ public final class Upload extends OutputStream {
         }
     }
 
-    /** Sends the last part and creates the object. */
+    /** Sends the last part, and returns when the object is known to exist at its full size. */
     public void complete() throws IOException {
         send();
-        try {
-            s3.completeMultipartUpload(request ->
-                    request.bucket(bucket).key(key).uploadId(id).multipartUpload(upload -> upload.parts(parts)));
-        } catch (SdkException failed) {
-            if (!isComplete()) {
-                throw Bucket.failure(address, failed);
+        for (int attempt = 1; !tryToComplete(); attempt++) {
+            if (attempt >= retries.attempts()) {
+                throw new IOException(address + ": the server has accepted the upload, but shows no object with its "
+                        + sentBytes + " bytes");
             }
+            retries.pauseBefore(attempt + 1);
         }
         ended = true;
     }
 
-    /** When the response to the completion is lost, its retry gets NoSuchUpload although the object exists. */
-    private boolean isComplete() {
+    /** S3 sends the status 200 before it creates the object, and may then end the response without a result. */
+    private boolean tryToComplete() throws IOException {
+        String tag;
         try {
-            return s3.headObject(request -> request.bucket(bucket).key(key))
-                    .metadata()
-                    .containsValue(marker);
+            tag = s3.completeMultipartUpload(request ->
+                            request.bucket(bucket).key(key).uploadId(id).multipartUpload(upload -> upload.parts(parts)))
+                    .eTag();
+        } catch (SdkException failed) {
+            // When the response to the completion is lost, its retry gets NoSuchUpload although the object exists.
+            boolean exists = exists(false);
+            if (!exists && !(failed.getCause() instanceof XMLStreamException)) {
+                throw Bucket.failure(address, failed);
+            }
+            return exists;
+        }
+        return exists(tag != null);
+    }
+
+    /** @param isConfirmed whether the server has reported the new object. Some servers keep no metadata */
+    private boolean exists(boolean isConfirmed) throws IOException {
+        try {
+            HeadObjectResponse object =
+                    s3.headObject(request -> request.bucket(bucket).key(key));
+            return Objects.equals(object.contentLength(), sentBytes)
+                    && (isConfirmed || object.metadata().containsValue(marker));
+        } catch (NoSuchKeyException missing) {
+            return false;
         } catch (SdkException unknown) {
+            if (isConfirmed) {
+                throw Bucket.failure(address + " was uploaded, but its size cannot be checked", unknown);
+            }
             return false;
         }
     }
@@ -130,6 +161,7 @@ public final class Upload extends OutputStream {
                                     + PartSizes.VARIABLE + ")",
                     failed);
         }
+        sentBytes += filled;
         filled = 0;
         if (sizes.bytesOf(number + 1) != part.length) {
             part = new byte[sizes.bytesOf(number + 1)];

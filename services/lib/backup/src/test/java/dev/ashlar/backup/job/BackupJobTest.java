@@ -60,6 +60,16 @@ class BackupJobTest {
         assertThat(files()).hasSize(2).contains("ashlar-2021.backup").allMatch(name -> name.endsWith(".backup"));
     }
 
+    @Test
+    void aFailedBackupDeletesNoOlderOne() throws IOException {
+        Files.write(directory.resolve("ashlar-2020.backup"), Samples.backup(2020));
+        Files.write(directory.resolve("ashlar-2021.backup"), Samples.backup(2021));
+
+        assertThat(run("wrong", "1")).isEqualTo(3);
+
+        assertThat(files()).hasSize(2);
+    }
+
     /** Regression: a backup whose stream ended between two frames could get its final name. */
     @Test
     void incompleteBackupIsDiscarded() throws IOException {

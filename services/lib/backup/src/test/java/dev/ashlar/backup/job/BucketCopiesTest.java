@@ -3,11 +3,14 @@ package dev.ashlar.backup.job;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.backup.FakeS3;
 import dev.ashlar.backup.Samples;
@@ -15,6 +18,7 @@ import dev.ashlar.backup.s3.Bucket;
 
 import static dev.ashlar.backup.Samples.backup;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class BucketCopiesTest {
     @AutoClose
@@ -66,6 +70,26 @@ class BucketCopiesTest {
         update(1, 1);
 
         assertThat(names()).containsExactly("ashlar-1.backup", "ashlar-9.backup");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOldCopyStaysUntilTheNewOneHasItsFullSize(boolean isCut) throws IOException {
+        update(1, 1);
+        s3.faults.put("complete", exchange -> {
+            if (isCut) {
+                s3.objects.put("team a/ashlar-2.backup", Arrays.copyOf(backup(2), backup(2).length - 1));
+            }
+            s3.uploads.clear();
+            FakeS3.send(exchange, 200, "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>");
+        });
+
+        assertThatThrownBy(() -> update(1, 2)).isInstanceOf(IOException.class);
+        assertThat(names()).contains("ashlar-1.backup");
+
+        update(1);
+        assertThat(names()).containsExactly("ashlar-2.backup");
+        assertThat(s3.objects.get("team a/ashlar-2.backup")).isEqualTo(backup(2));
     }
 
     private void update(int keep, int... times) throws IOException {

@@ -77,6 +77,19 @@ class BucketTest {
         assertThat(s3.objects.get("team a/a.backup")).isEqualTo(SAVED);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", "<?xml version=\"1.0\"?>\n ", "<CompleteMultipartUploadResult/>"})
+    void aCompletionWithoutAResultIsRetried(String body) throws IOException {
+        s3.objects.put("team a/a.backup", new byte[SAVED.length]);
+        s3.faults.put("complete", exchange -> FakeS3.send(exchange, 200, body));
+
+        try (Bucket bucket = open()) {
+            bucket.put(Files.write(directory.resolve("a.backup"), SAVED));
+        }
+
+        assertThat(s3.objects.get("team a/a.backup")).isEqualTo(SAVED);
+    }
+
     @Test
     void anUploadThatIsNotCompletedLeavesNothing() throws IOException {
         try (Bucket bucket = open();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -12,7 +13,9 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 
 import dev.ashlar.backup.FakeS3;
@@ -95,10 +98,16 @@ class UploadTest {
                         parts.add((int) body.contentStreamProvider().newStream().transferTo(received));
                         yield UploadPartResponse.builder().build();
                     }
+                    case "completeMultipartUpload" ->
+                        CompleteMultipartUploadResponse.builder().eTag("1").build();
+                    case "headObject" ->
+                        HeadObjectResponse.builder()
+                                .contentLength((long) received.size())
+                                .build();
                     default -> null;
                 });
         PartSizes scaled = new PartSizes(sizes.firstBytes() >> 20, sizes.stepBytes() >> 20);
-        try (Upload upload = new Upload(s3, "bucket", "key", "address", scaled)) {
+        try (Upload upload = new Upload(s3, "bucket", "key", "address", scaled, new Retries(1, Duration.ofMillis(1)))) {
             upload.write(content);
             upload.complete();
         }

@@ -71,7 +71,7 @@ public record HostClient(String host, String token) {
     }
 
     /** The file of a snapshot. It ends with its SHA-256, which tells that it is complete. */
-    byte[] snapshot(ServerProcess store) throws IOException {
+    public byte[] snapshot(ServerProcess store) throws IOException {
         ByteArrayOutputStream file = new ByteArrayOutputStream();
         try (Stream<JsonNode> answers = stream(store, "maintenance/snapshot", "{}")) {
             for (Iterator<JsonNode> parts = answers.iterator(); !isComplete(file.toByteArray()); ) {
