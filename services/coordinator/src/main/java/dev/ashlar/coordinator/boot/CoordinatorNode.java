@@ -435,7 +435,10 @@ public class CoordinatorNode {
             return;
         }
         Optional<GroupMembers.Change> next = GroupMembers.decide(
-                running.formation().clusterId(), running.group().status(), lastAnswers);
+                running.formation().clusterId(),
+                running.group().status(),
+                running.group().progress(),
+                lastAnswers);
         next.ifPresent(change -> {
             LOG.infof("changing the coordinators' group: %s", change);
             memberChange = running.group()

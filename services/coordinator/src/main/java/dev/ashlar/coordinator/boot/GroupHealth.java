@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.coordinator.bootstrap.GroupMembers;
 import dev.ashlar.coordinator.group.ClusterGroup;
 import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.raft.GroupStatus;
@@ -25,9 +26,7 @@ public record GroupHealth(Map<String, VoterHealth> unhealthy, Map<String, List<S
             List<String> raised = node.heard(voter.nodeId())
                     .map(heard -> heard.report().alarms())
                     .orElse(List.of());
-            VoterHealth health = VoterHealth.of(group.progress(), voter.replicaId())
-                    .withLag(status.lastIndex() - status.matchIndexes().getOrDefault(voter, status.lastIndex()))
-                    .withAlarms(raised, ClusterGroup.GROUP_ID);
+            VoterHealth health = GroupMembers.health(voter, status, group.progress(), raised);
             alarms.put(name, raised);
             if (!health.isHealthy()) {
                 unhealthy.put(name, health);

@@ -2,10 +2,13 @@ package dev.ashlar.coordinator.bootstrap;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.common.cluster.MemberProgress;
+import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 
@@ -14,12 +17,13 @@ import dev.ashlar.raft.Member;
  *
  * <ol>
  *   <li>A coordinator of this cluster that asks to join and is not a member becomes a learner.
- *   <li>Once the learner has caught up, the voter with its name, whose disk it replaces, is removed; then the learner
- *       is promoted. In this order the lost disk never votes again, and a quorum never includes one more dead voter.
+ *   <li>Once the learner is healthy and has caught up, the voter with its name, whose disk it replaces, is removed;
+ *       then the learner is promoted. In this order the lost disk never votes again,
+ *       and a quorum never includes one more dead voter.
  *   <li>A learner is removed when its name answers with another disk, or when it does not answer while all others do.
  *   <li>A voter is never removed for being silent or for missing in the discovery: DNS omits every pod that has no
  *       address yet, as during a restart. A voter is removed only when another disk has taken its place.
- *   <li>A voter is added or removed only if the members that answer are a quorum afterwards.
+ *   <li>A voter is added or removed only if a majority stores entries afterwards, by the rule of {@link VoterHealth}.
  * </ol>
  *
  * <p>Pure: the status of the group and the last answers are arguments.
@@ -37,10 +41,12 @@ public final class GroupMembers {
     }
 
     private final GroupStatus status;
+    private final List<MemberProgress> progress;
     private final List<Answer> answers;
     private final List<BootstrapStatus> heard;
 
-    private GroupMembers(String clusterId, GroupStatus status, List<Answer> answers) {
+    private GroupMembers(String clusterId, GroupStatus status, List<MemberProgress> progress, List<Answer> answers) {
+        this.progress = progress;
         this.status = status;
         this.answers = answers;
         this.heard = answers.stream()
@@ -53,13 +59,15 @@ public final class GroupMembers {
      * The next change; empty when none is needed or possible now.
      *
      * @param status status of the leader's replica
+     * @param progress the leader's evidence of the members
      * @param answers answers of all coordinators that discovery names, from the last round
      */
-    public static Optional<Change> decide(String clusterId, GroupStatus status, List<Answer> answers) {
+    public static Optional<Change> decide(
+            String clusterId, GroupStatus status, List<MemberProgress> progress, List<Answer> answers) {
         if (status.role() != GroupStatus.Role.LEADER || status.membersIndex() > status.commitIndex()) {
             return Optional.empty();
         }
-        return new GroupMembers(clusterId, status, answers).decide();
+        return new GroupMembers(clusterId, status, progress, answers).decide();
     }
 
     private Optional<Change> decide() {
@@ -79,16 +87,17 @@ public final class GroupMembers {
             boolean replaced = heard.stream().anyMatch(answer -> answer.name().equals(name(learner)));
             return replaced || allAnswer() ? Optional.of(new Change.Remove(learner)) : Optional.empty();
         }
-        if (!isCaughtUp(learner)) {
+        if (!isCaughtUp(learner) || !health(learner).isHealthy()) {
             return Optional.empty();
         }
         Optional<Member> lost = status.voters().stream()
                 .filter(voter -> name(voter).equals(name(learner)))
                 .findFirst();
         if (lost.isPresent()) {
-            return lost.filter(voter -> isQuorumWithout(voter)).map(Change.Remove::new);
+            return lost.filter(gone -> keepsQuorum(status.voters().stream().filter(voter -> !voter.equals(gone))))
+                    .map(Change.Remove::new);
         }
-        boolean quorum = (answeringVoters() + 1) * 2 > status.voters().size() + 1;
+        boolean quorum = keepsQuorum(Stream.concat(status.voters().stream(), Stream.of(learner)));
         return quorum && status.voters().size() < Limits.COORDINATORS_MAX
                 ? Optional.of(new Change.Promote(learner))
                 : Optional.empty();
@@ -103,15 +112,28 @@ public final class GroupMembers {
         return matchIndex > 0 && status.commitIndex() - matchIndex <= LAG_ENTRIES_MAX;
     }
 
-    private boolean isQuorumWithout(Member gone) {
-        long rest = status.voters().stream()
-                .filter(voter -> !voter.equals(gone) && isAnswering(voter))
-                .count();
-        return rest * 2 > status.voters().size() - 1;
+    private boolean keepsQuorum(Stream<Member> votersAfter) {
+        return VoterHealth.majorityStores(
+                status.voters().stream().map(this::health).toList(),
+                votersAfter.map(this::health).toList());
     }
 
-    private long answeringVoters() {
-        return status.voters().stream().filter(this::isAnswering).count();
+    /** The health of a member, by the status and the evidence of its leader, and its own alarms. */
+    public static VoterHealth health(
+            Member member, GroupStatus status, List<MemberProgress> progress, List<String> alarms) {
+        return VoterHealth.of(progress, member.replicaId())
+                .withLag(status.lastIndex() - status.matchIndexes().getOrDefault(member, status.lastIndex()))
+                .withAlarms(alarms, status.groupId());
+    }
+
+    private VoterHealth health(Member member) {
+        List<String> alarms = heard.stream()
+                .filter(answer -> id(answer).equals(member.nodeId()))
+                .flatMap(answer -> answer.process().alarms().stream())
+                .toList();
+        return isAnswering(member)
+                ? health(member, status, progress, alarms)
+                : VoterHealth.absent(VoterHealth.Cause.PROCESS, "does not respond");
     }
 
     private boolean allAnswer() {

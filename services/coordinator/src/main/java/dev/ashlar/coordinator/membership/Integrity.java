@@ -30,6 +30,9 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * <p>Not thread-safe; {@link Observations} guards it.
  */
 final class Integrity {
+    /** Start of the reason for a replica that differs from the majority. */
+    static final String DIVERGED = "its checksum at index ";
+
     private static final int INDEXES_KEPT = 8;
 
     /** RocksDB's texts for a wrong checksum and an unreadable sector, which stores of all releases quote. */
@@ -62,8 +65,7 @@ final class Integrity {
                     .map(ReplicaRecord::replica)
                     .toList();
             differing(atIndex, voters)
-                    .forEach((replica, why) ->
-                            damaged.putIfAbsent(replica, "its checksum at index " + check.index() + " " + why));
+                    .forEach((replica, why) -> damaged.putIfAbsent(replica, DIVERGED + check.index() + " " + why));
         }
     }
 

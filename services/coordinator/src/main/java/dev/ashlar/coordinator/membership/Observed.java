@@ -46,6 +46,11 @@ public record Observed(
         return damaged.getOrDefault(shard, Map.of()).containsKey(replica);
     }
 
+    /** Whether a replica's state differs from that of the majority. Its store does not know, and serves reads from it. */
+    public boolean hasDiverged(int shard, long replica) {
+        return damaged.getOrDefault(shard, Map.of()).getOrDefault(replica, "").startsWith(Integrity.DIVERGED);
+    }
+
     /** Empty observations, at the start of a leadership. */
     public static Observed nothing(long leadingSinceMs) {
         return new Observed(

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.membership;
 import java.util.List;
 import java.util.Optional;
 
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.common.cluster.ReplicaRole;
@@ -20,6 +21,9 @@ import dev.ashlar.coordinator.state.ShardRecord;
  * replica is then judged by its own report: whom it follows, its lag and its alarms.
  */
 public record ShardHealth(ClusterState state, ShardRecord shard, Observed observed, long nowMs) {
+    /** A voter that takes this long to store an entry is too late for the request that wrote it. */
+    private static final long WRITE_TIMEOUT_MS = 10_000;
+
     /** The health of a voter or learner. While the shard has no leader, only the replica's own faults count. */
     public VoterHealth of(ReplicaRecord replica) {
         if (state.store(replica.store())
@@ -64,6 +68,48 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         long ledSinceMs = observed.leader(shard.shard(), nowMs).orElseThrow().sinceMs();
         long changedMs = Math.max(ledSinceMs, Math.max(seen.sinceMs(), seen.readySinceMs()));
         return changedMs > nowMs - Timing.FRESH_MS ? VoterHealth.HEALTHY : health;
+    }
+
+    /** Whether the replica's store has sent a heartbeat since a time, and its leader missed no response of it by then. */
+    public boolean hasRespondedSince(ReplicaRecord replica, long sinceMs) {
+        long silentMs = progress(replica).map(MemberProgress::silentMs).orElse(0L);
+        return running(replica).filter(seen -> seen.lastMs() >= sinceMs).isPresent()
+                && leaderReplica()
+                        .flatMap(this::running)
+                        .filter(leader -> leader.lastMs() - silentMs >= sinceMs)
+                        .isPresent();
+    }
+
+    /**
+     * The voters that store no entries, if the others are too few for a commit; otherwise empty. Missing heartbeats prove
+     * nothing here, since a shard needs no coordinator to commit.
+     */
+    public List<ReplicaRecord> commitBlockers() {
+        List<ReplicaRecord> stalled =
+                shard.voters().stream().filter(this::storesNothing).toList();
+        int voters = shard.voters().size();
+        // A leader commits with half of four or more voters.
+        int needed = voters <= 2 ? voters : Math.ceilDiv(voters, 2);
+        return voters - stalled.size() < needed ? stalled : List.of();
+    }
+
+    private boolean storesNothing(ReplicaRecord voter) {
+        return running(voter)
+                        .filter(seen -> seen.alarms().contains(Alarms.DISK_FULL))
+                        .isPresent()
+                || progress(voter)
+                        .filter(member -> Math.max(member.silentMs(), member.unstoredMs()) >= WRITE_TIMEOUT_MS)
+                        .isPresent();
+    }
+
+    private Optional<ReplicaRecord> leaderReplica() {
+        return observed.leader(shard.shard(), nowMs).flatMap(leader -> shard.replica(leader.replica()));
+    }
+
+    private Optional<MemberProgress> progress(ReplicaRecord replica) {
+        return observed.leader(shard.shard(), nowMs).flatMap(this::evidence).orElse(List.of()).stream()
+                .filter(member -> member.replica() == replica.replica())
+                .findFirst();
     }
 
     private VoterHealth replication(ReplicaReport own, LeaderSeen leader) {

@@ -14,6 +14,9 @@ public final class Timing {
     /** How long a report counts as current, in milliseconds. */
     public static final long FRESH_MS = 3_500;
 
+    /** A heartbeat that arrives this soon after a decision may have been sent before it, in milliseconds. */
+    public static final long TRANSIT_MS = 100;
+
     /** How long a store or a shard's leader must have been stable before a leadership is moved, in milliseconds. */
     public static final long STEADY_MS = 5_000;
 

@@ -84,6 +84,15 @@ public record VoterHealth(Grade grade, Cause cause, String reason) {
         return voters.stream().map(VoterHealth::grade).sorted().toList().get(voters.size() / 2);
     }
 
+    /**
+     * Whether a majority of the voters stores entries after a change of members. A damaged voter that still stores
+     * entries counts. Slow voters count only in a group that depends on them already, so that it can move to faster disks.
+     */
+    public static boolean majorityStores(Collection<VoterHealth> before, Collection<VoterHealth> after) {
+        Grade required = majorityGrade(before) == Grade.SLOW ? Grade.SLOW : Grade.DAMAGED;
+        return after.stream().filter(voter -> voter.isAtLeast(required)).count() > after.size() / 2;
+    }
+
     /** This health for a voter that lacks a number of committed entries. */
     public VoterHealth withLag(long entries) {
         return entries > Limits.GATE_LAG_ENTRIES_MAX

@@ -19,16 +19,17 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * when an order takes effect after its timeout.
  *
  * <ol>
- *   <li>A replica on a lost disk never votes again, so it is removed before anything else.
+ *   <li>A replica on a lost disk never votes again, so it is removed before anything else. So is a damaged voter
+ *       that {@linkplain ShardFacts#isUrgentToRemove should not wait}.
  *   <li>The new replica is created, added as a learner, and catches up.
  *   <li>A voter that is down is removed before the learner is promoted, so that the quorum never includes one more dead
  *       voter. A voter that is up is removed last, so that the shard never has fewer healthy voters than before.
+ *       If the quorum rule permits only the other order, that order is taken.
  *   <li>A learner that was never added is dropped only after the leader has reported that no change of members is
  *       pending: an order to add it may still take effect after its timeout.
  *   <li>A change fails when its cause is gone (the silent store is back, the decommission was cancelled), when a step
- *       times out, or when the new replica is lost or damaged.
- *       It may leave a learner without a change, which {@link Repair} uses
- *       or removes.
+ *       times out, when the new replica is lost or damaged, or when the quorum turns out to need the voter that was
+ *       only to be removed. It may leave a learner without a change, which {@link Repair} uses or removes.
  * </ol>
  */
 sealed interface ChangeStep {
@@ -66,6 +67,15 @@ sealed interface ChangeStep {
         if (tookMs >= limitMs) {
             return new Over(false, change.step() + " was not done in " + limitMs / 1_000 + " s");
         }
+        if (change.kind().equals(ShardChange.REMOVE)
+                && tookMs >= Timing.DOWN_AFTER_MS
+                && facts.isAtRest()
+                && removed.filter(voter -> voter.kind() == ReplicaRecord.Kind.VOTER && !facts.mayRemove(voter))
+                        .isPresent()) {
+            return new Over(
+                    false,
+                    "the quorum needs the replica on " + removed.get().store().name());
+        }
         return facts.members()
                 .map(members -> next(facts, members, added, removed, tookMs))
                 .orElseGet(() -> new At(change.step()));
@@ -77,7 +87,8 @@ sealed interface ChangeStep {
             Optional<ReplicaRecord> added,
             Optional<ReplicaRecord> removed,
             long tookMs) {
-        if (removed.filter(facts::isLost).isPresent()
+        if (removed.filter(voter -> facts.isLost(voter) || facts.isUrgentToRemove(voter))
+                        .isPresent()
                 && members.names(removed.get().replica())) {
             return new At(REMOVING);
         }
@@ -93,12 +104,22 @@ sealed interface ChangeStep {
             if (!facts.isCaughtUp(learner)) {
                 return new At(CATCHING_UP);
             }
-            return new At(removed.filter(replica -> !facts.isUp(replica)).isPresent() ? REMOVING : PROMOTING);
+            return new At(
+                    removed.filter(voter -> goesFirst(voter, learner, facts)).isPresent() ? REMOVING : PROMOTING);
         }
         return removed.filter(replica -> members.names(replica.replica()) || mayStillJoin(replica, facts, tookMs))
                         .isPresent()
                 ? new At(REMOVING)
                 : new Over(true, "done");
+    }
+
+    /** Whether a voter is removed before its replacement is promoted. */
+    private static boolean goesFirst(ReplicaRecord voter, ReplicaRecord learner, ShardFacts facts) {
+        boolean mayRemove = facts.mayRemove(voter);
+        if (mayRemove != facts.mayPromote(learner)) {
+            return mayRemove;
+        }
+        return !facts.isUp(voter) || (facts.damage(voter).isPresent() && !facts.storesEntries(voter));
     }
 
     /**
@@ -111,8 +132,8 @@ sealed interface ChangeStep {
 
     /**
      * Why the change should end for lack of disk space; empty when it should not. It ends when the new replica's store
-     * lacks the space for the rest of the data and there is an alternative: another store, or leaving the shard as it
-     * was.
+     * lacks the space for the rest of the data and there is an alternative: another store, the store of a damaged
+     * voter, or leaving the shard as it was.
      */
     private static Optional<String> diskSpaceReason(
             ShardChange change,
@@ -129,6 +150,8 @@ sealed interface ChangeStep {
                         .isPresent())
                 .filter(learner -> !facts.isCaughtUp(learner)
                         && (change.kind().equals(ShardChange.MOVE)
+                                || removed.filter(voter -> facts.damage(voter).isPresent() && facts.mayRemove(voter))
+                                        .isPresent()
                                 || choice.choose(facts.shard(), removed).isPresent()))
                 .map(learner -> learner.store().name() + " lacks the disk space for it");
     }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 import dev.ashlar.common.StoreId;
 import dev.ashlar.coordinator.membership.Observed;
@@ -23,10 +25,11 @@ import dev.ashlar.coordinator.state.StoreRecord;
  *   <li>A shard is considered when it has a leader and no running change, map and group agree on its members, and it is
  *       not in the backoff after a failed change. Shards with the fewest voters that are up come first. At most
  *       {@link Timing#CHANGES_MAX} changes run at the same time.
- *   <li>The first rule that applies decides: a voter on a lost disk is rebuilt at once; a damaged voter is removed; a
+ *   <li>The first repair that is possible starts; one that lacks a store, or that the quorum rule forbids, is skipped.
+ *       A voter on a lost disk is rebuilt at once; a damaged voter is rebuilt on a spare store, or else removed; a
  *       shard with too few voters gets one; a shard with too many loses one; a voter whose store has been silent for
- *       {@code repairAfterMs}, or is silent and being decommissioned, is replaced if there is a spare store; a voter on
- *       a store that is being decommissioned moves away.
+ *       {@code repairAfterMs}, or is silent and being decommissioned, is replaced; a voter on a store that is being
+ *       decommissioned moves away.
  *   <li>A learner without a change is left from a change that ended. One of these repairs uses it. It is removed when
  *       there is none, or when its store lacks the disk space for it and another store has it.
  * </ol>
@@ -102,41 +105,62 @@ public final class Repair {
 
     private Optional<ClusterCommand> change(ShardFacts facts) {
         ShardRecord shard = facts.shard();
-        Optional<ReplicaRecord> lost =
-                shard.voters().stream().filter(facts::isLost).findFirst();
-        if (lost.isPresent()) {
-            return replace(ShardChange.REBUILD, facts, lost.get(), "its disk is lost");
-        }
-        Optional<ReplicaRecord> damaged = shard.voters().stream()
-                .filter(voter -> facts.damage(voter).isPresent())
+        return first(facts, facts::isLost, voter -> replace(ShardChange.REBUILD, facts, voter, "its disk is lost"))
+                .or(() -> first(facts, voter -> facts.damage(voter).isPresent(), voter -> rebuildDamaged(facts, voter)))
+                .or(() -> fill(facts))
+                .or(() -> surplusVoter(facts).map(voter -> remove(shard, voter, "the shard has one replica too many")))
+                .or(() -> first(facts, voter -> isDead(facts, voter), voter -> replaceDead(facts, voter)))
+                .or(() -> first(facts, voter -> isLeaving(facts, voter), voter -> evacuate(facts, voter)))
+                .or(() -> shard.learners().stream()
+                        .findFirst()
+                        .map(left -> remove(shard, left, "it is no longer needed")));
+    }
+
+    /** The repair of the first voter that needs it, and for which it is possible. */
+    private static Optional<ClusterCommand> first(
+            ShardFacts facts,
+            Predicate<ReplicaRecord> needs,
+            Function<ReplicaRecord, Optional<ClusterCommand>> repair) {
+        return facts.shard().voters().stream()
+                .filter(needs)
+                .map(repair)
+                .flatMap(Optional::stream)
                 .findFirst();
-        if (damaged.isPresent()) {
-            return damaged.map(voter ->
-                    remove(shard, voter, "it is damaged: " + facts.damage(voter).orElseThrow()));
+    }
+
+    /** Without a spare store the voter is only removed, which frees its own store for {@link #fill}. */
+    private Optional<ClusterCommand> rebuildDamaged(ShardFacts facts, ReplicaRecord voter) {
+        ShardRecord shard = facts.shard();
+        String reason = "it is damaged: " + facts.damage(voter).orElseThrow();
+        Optional<ClusterCommand> removal = removeVoter(facts, voter, reason);
+        boolean hasSource =
+                shard.voters().stream().anyMatch(other -> facts.damage(other).isEmpty() && facts.storesEntries(other));
+        boolean spareIsFull = shard.learners().stream().anyMatch(learner -> lacksDiskSpace(shard, learner));
+        if (!hasSource || facts.isUrgentToRemove(voter) || (spareIsFull && removal.isPresent())) {
+            return removal;
         }
+        return replace(ShardChange.REBUILD, facts, voter, reason).or(() -> removal);
+    }
+
+    private Optional<ClusterCommand> replaceDead(ShardFacts facts, ReplicaRecord voter) {
+        return replace(ShardChange.REPLACE, facts, voter, voter.store().name() + " is gone");
+    }
+
+    private Optional<ClusterCommand> evacuate(ShardFacts facts, ReplicaRecord voter) {
         int wanted = state.replicasWanted();
-        if (shard.voters().size() < wanted) {
-            return fill(facts, "it has " + shard.voters().size() + " of " + wanted + " replicas");
-        }
-        if (shard.voters().size() > state.settings().replicationFactor()) {
-            return surplusVoter(facts).map(voter -> remove(shard, voter, "the shard has one replica too many"));
-        }
-        Optional<ReplicaRecord> dead =
-                shard.voters().stream().filter(voter -> isDead(facts, voter)).findFirst();
-        Optional<ReplicaRecord> leaving = shard.voters().stream()
-                .filter(voter -> facts.isUp(voter) && isIntended(facts, voter, Intent.DECOMMISSION))
-                .findFirst();
-        Optional<ClusterCommand> change = dead.flatMap(voter ->
-                        replace(ShardChange.REPLACE, facts, voter, voter.store().name() + " is gone"))
-                .or(() -> leaving.flatMap(voter -> replace(
-                        ShardChange.EVACUATE, facts, voter, voter.store().name() + " is being decommissioned")))
-                .or(() -> leaving.filter(voter -> shard.voters().size() > wanted)
-                        .map(voter -> remove(
-                                shard,
-                                voter,
-                                "it is not needed: the stores that are left hold " + wanted + " replicas")));
-        return change.or(
-                () -> shard.learners().stream().findFirst().map(left -> remove(shard, left, "it is no longer needed")));
+        return replace(ShardChange.EVACUATE, facts, voter, voter.store().name() + " is being decommissioned")
+                .or(() -> facts.shard().voters().size() > wanted
+                        ? removeVoter(
+                                facts, voter, "it is not needed: the stores that are left hold " + wanted + " replicas")
+                        : Optional.empty());
+    }
+
+    private static boolean isLeaving(ShardFacts facts, ReplicaRecord voter) {
+        return facts.isUp(voter) && isIntended(facts, voter, Intent.DECOMMISSION);
+    }
+
+    private boolean hasSurplus(ShardFacts facts) {
+        return facts.shard().voters().size() > state.settings().replicationFactor();
     }
 
     private boolean isDead(ShardFacts facts, ReplicaRecord voter) {
@@ -152,11 +176,16 @@ public final class Repair {
     }
 
     private Optional<ClusterCommand> replace(String kind, ShardFacts facts, ReplicaRecord voter, String reason) {
-        return withLearner(kind, facts, Optional.of(voter), reason);
+        return hasSurplus(facts) ? Optional.empty() : withLearner(kind, facts, Optional.of(voter), reason);
     }
 
-    private Optional<ClusterCommand> fill(ShardFacts facts, String reason) {
-        return withLearner(ShardChange.ADD, facts, Optional.empty(), reason);
+    private Optional<ClusterCommand> fill(ShardFacts facts) {
+        int voters = facts.shard().voters().size();
+        int wanted = state.replicasWanted();
+        return voters < wanted
+                ? withLearner(
+                        ShardChange.ADD, facts, Optional.empty(), "it has " + voters + " of " + wanted + " replicas")
+                : Optional.empty();
     }
 
     /**
@@ -200,15 +229,21 @@ public final class Repair {
     }
 
     /**
-     * The voter to remove when there are too many: an unhealthy one first, then one on a store that is being
-     * decommissioned, then one on the store with the most replicas.
+     * The voter to remove when there are too many: one on a lost disk first, then an unhealthy one, then one on a store
+     * that is being decommissioned, then one on the store with the most replicas.
      */
     private Optional<ReplicaRecord> surplusVoter(ShardFacts facts) {
         return facts.shard().voters().stream()
-                .max(Comparator.<ReplicaRecord>comparingInt(voter -> facts.isHealthy(voter) ? 0 : 1)
+                .filter(voter -> hasSurplus(facts) && facts.mayRemove(voter))
+                .max(Comparator.comparing(facts::isLost)
+                        .thenComparingInt(voter -> facts.isHealthy(voter) ? 0 : 1)
                         .thenComparingInt(voter -> isIntended(facts, voter, Intent.DECOMMISSION) ? 1 : 0)
                         .thenComparingInt(voter -> choice.load(voter.store()))
                         .thenComparing(voter -> voter.store().toString()));
+    }
+
+    private Optional<ClusterCommand> removeVoter(ShardFacts facts, ReplicaRecord voter, String reason) {
+        return facts.mayRemove(voter) ? Optional.of(remove(facts.shard(), voter, reason)) : Optional.empty();
     }
 
     private ClusterCommand remove(ShardRecord shard, ReplicaRecord replica, String reason) {

@@ -3,6 +3,7 @@ package dev.ashlar.coordinator.placement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import dev.ashlar.common.cluster.ReplicaRole;
 import dev.ashlar.coordinator.membership.LeaderSeen;
@@ -15,6 +16,7 @@ import dev.ashlar.coordinator.membership.VoterHealth.Grade;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.ReplicaRecord;
+import dev.ashlar.coordinator.state.ShardChange;
 import dev.ashlar.coordinator.state.ShardRecord;
 import dev.ashlar.coordinator.state.StoreRecord;
 
@@ -123,20 +125,56 @@ final class ShardFacts {
     /** Whether the shard's voters may change to this list. */
     boolean keepsQuorum(List<ReplicaRecord> votersAfter) {
         int full = state.replicasWanted() - quorum(state.replicasWanted());
-        // A damaged voter that still stores entries carries the quorum while another damaged one is replaced.
-        // Slow voters do so only in a shard that depends on them already, so that it can move to faster disks.
-        Grade present = VoterHealth.majorityGrade(
-                shard.voters().stream().map(this::health).toList());
-        Grade required = present == Grade.SLOW ? Grade.SLOW : Grade.DAMAGED;
-        long storing = votersAfter.stream()
-                .filter(voter -> health(voter).isAtLeast(required))
-                .count();
-        return storing >= quorum(votersAfter.size())
+        return VoterHealth.majorityStores(
+                        shard.voters().stream().map(this::health).toList(),
+                        votersAfter.stream().map(this::health).toList())
                 && votersAfter.stream().anyMatch(this::isHealthy)
                 && margin(votersAfter) >= Math.min(full, margin(shard.voters()));
     }
 
-    private int margin(List<ReplicaRecord> voters) {
+    boolean mayRemove(ReplicaRecord voter) {
+        return keepsQuorum(without(voter));
+    }
+
+    boolean mayPromote(ReplicaRecord learner) {
+        return keepsQuorum(with(learner));
+    }
+
+    /**
+     * Whether a damaged voter can go, and should not wait for its replacement: it serves wrong data, or the quorum
+     * depends on witnesses. Witnesses that reach their limit during the copy could not even commit their own removal.
+     */
+    boolean isUrgentToRemove(ReplicaRecord voter) {
+        return damage(voter).isPresent()
+                && (observed.hasDiverged(shard.shard(), voter.replica()) || margin(shard.voters()) < 0)
+                && mayRemove(voter);
+    }
+
+    boolean storesEntries(ReplicaRecord replica) {
+        return health(replica).isAtLeast(Grade.SLOW);
+    }
+
+    /**
+     * Whether all of these voters that seem to store entries have responded since the change reached its step. A voter
+     * that has just died looks healthy for some seconds, and a group cannot undo a change that it cannot commit.
+     */
+    boolean isConfirmed(ShardChange change, List<ReplicaRecord> voters) {
+        long sinceMs = observed.changesSinceMs().getOrDefault(change.order(), nowMs) + Timing.TRANSIT_MS;
+        ShardHealth health = new ShardHealth(state, shard, observed, nowMs);
+        return voters.stream().filter(this::storesEntries).allMatch(voter -> health.hasRespondedSince(voter, sinceMs));
+    }
+
+    /** The voters after a promotion. */
+    List<ReplicaRecord> with(ReplicaRecord learner) {
+        return Stream.concat(shard.voters().stream(), Stream.of(learner)).toList();
+    }
+
+    /** The voters after a removal. */
+    List<ReplicaRecord> without(ReplicaRecord member) {
+        return shard.voters().stream().filter(voter -> !voter.equals(member)).toList();
+    }
+
+    int margin(List<ReplicaRecord> voters) {
         return (int) voters.stream().filter(this::isHealthy).count() - quorum(voters.size());
     }
 

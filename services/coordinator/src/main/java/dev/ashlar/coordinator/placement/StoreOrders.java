@@ -31,6 +31,7 @@ import dev.ashlar.coordinator.state.ShardRecord;
  *   <li>{@code add_learner}, {@code promote}, {@code remove}, to the store that leads the shard: a change of members is
  *       at this step. The order carries the committed members that it is based on, and the store ignores it if they
  *       have changed. A voter is added or removed only if {@link ShardFacts#keepsQuorum} permits it at this moment.
+ *       A removal, and a promotion that leaves no margin, also wait for {@link ShardFacts#isConfirmed fresh responses}.
  *   <li>{@code destroy_replica}: the store reports a replica that the shard's group has removed for good.
  * </ol>
  *
@@ -111,7 +112,9 @@ public final class StoreOrders {
                         .map(learner -> order(change, OrderType.ADD_LEARNER, learner, members.get()));
             case ChangeStep.PROMOTING ->
                 added.filter(learner -> learner.created() && facts.isCaughtUp(learner))
-                        .filter(learner -> facts.keepsQuorum(with(shard, learner)))
+                        .filter(facts::mayPromote)
+                        .filter(learner ->
+                                facts.margin(facts.with(learner)) > 0 || facts.isConfirmed(change, facts.with(learner)))
                         .map(learner -> order(change, OrderType.PROMOTE, learner, members.get()));
             case ChangeStep.REMOVING -> removed.flatMap(member -> remove(change, facts, member, members.get()));
             default -> Optional.empty();
@@ -127,13 +130,15 @@ public final class StoreOrders {
         if (member.kind() == ReplicaRecord.Kind.LEARNER) {
             return Optional.of(order(change, OrderType.REMOVE, member, members));
         }
-        if (!facts.keepsQuorum(without(shard, member))) {
+        if (!facts.mayRemove(member)) {
             return Optional.empty();
         }
         if (!facts.leaderReplica().equals(Optional.of(member))) {
-            return Optional.of(order(change, OrderType.REMOVE, member, members));
+            return facts.isConfirmed(change, facts.without(member))
+                    ? Optional.of(order(change, OrderType.REMOVE, member, members))
+                    : Optional.empty();
         }
-        return without(shard, member).stream()
+        return facts.without(member).stream()
                 .filter(facts::isHealthy)
                 .min(Comparator.comparingLong(voter -> voter.replica() == change.replica() ? 0 : voter.replica()))
                 .map(successor -> new Order(
@@ -142,16 +147,6 @@ public final class StoreOrders {
 
     private static Order order(ShardChange change, OrderType type, ReplicaRecord target, MembersSeen members) {
         return new Order(change.order(), type, change.shard(), target.info(), members.members());
-    }
-
-    private static List<ReplicaRecord> with(ShardRecord shard, ReplicaRecord learner) {
-        List<ReplicaRecord> voters = new ArrayList<>(shard.voters());
-        voters.add(learner);
-        return voters;
-    }
-
-    private static List<ReplicaRecord> without(ShardRecord shard, ReplicaRecord member) {
-        return shard.voters().stream().filter(voter -> !voter.equals(member)).toList();
     }
 
     private static List<ReplicaInfo> members(ShardRecord shard) {

@@ -28,7 +28,7 @@ public record ShardChange(
     /** Transfers the leadership of the shard to {@link #replica}. */
     public static final String TRANSFER_LEADER = "transfer_leader";
 
-    /** Removes a voter whose disk is lost at once, and adds a new replica in its place. */
+    /** Replaces a voter that is damaged, or whose disk is lost. */
     public static final String REBUILD = "rebuild_replica";
 
     /** Replaces a voter whose store has been silent for long. Cancelled when that store comes back. */

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.membership.Timing;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.stop.StoreStop.Question;
@@ -38,9 +39,6 @@ public final class Stops {
 
     /** How long after its last request to stop a store is listed as waiting. */
     private static final long WAITS_MS = 5_000;
-
-    /** A heartbeat that arrives this soon after a request may have been sent before it. */
-    private static final long TRANSIT_MS = 100;
 
     private static final long ANY_TIME = Long.MIN_VALUE;
 
@@ -105,7 +103,7 @@ public final class Stops {
         long sinceMs = confirmingSinceMs.computeIfAbsent(store.id(), _ -> nowMs);
         // Among slow voters, the store has already waited for its permission.
         return GateAnswer.of(StoreStop.blockers(
-                Question.STOP_AMONG_SLOW, state, observed, others, store, sinceMs + TRANSIT_MS, nowMs));
+                Question.STOP_AMONG_SLOW, state, observed, others, store, sinceMs + Timing.TRANSIT_MS, nowMs));
     }
 
     /** The stores that have given up their leaderships to stop, and have not started again. */

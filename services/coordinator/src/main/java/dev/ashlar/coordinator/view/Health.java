@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.Phase;
 import dev.ashlar.common.cluster.StoreInfo;
@@ -27,8 +28,8 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * Health of the cluster, with the problems as text for people.
  *
  * <ol>
- *   <li>{@code unavailable}: some keys can be neither read nor written, because the shards are not placed yet or a
- *       shard has no leader.
+ *   <li>{@code unavailable}: some keys cannot be written, because the shards are not placed yet, or a shard has no
+ *       leader or cannot commit.
  *   <li>{@code degraded}: all keys are served, but a store, replica or coordinator is missing, starts, stops, has an
  *       alarm or is no healthy voter ({@link VoterHealth}). Also while a new leading coordinator is still collecting heartbeats.
  *   <li>{@code ok}: none of this.
@@ -48,13 +49,15 @@ public record Health(String word, List<String> problems) {
         if (state.shards().isEmpty()) {
             return new Health("unavailable", List.of(waitingForStores(state)));
         }
-        List<String> leaderless = new ArrayList<>();
+        List<String> outages = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         boolean gathering = nowMs - observed.leadingSinceMs() < Timing.FRESH_MS;
         for (ShardRecord shard : state.shards().values()) {
             Optional<LeaderSeen> leader = observed.leader(shard.shard(), nowMs);
             if (leader.isEmpty()) {
-                leaderless.add("shard " + shard.shard() + " has no leader");
+                outages.add("shard " + shard.shard() + " has no leader");
+            } else {
+                cannotCommit(new ShardHealth(state, shard, observed, nowMs)).ifPresent(outages::add);
             }
             int voters = shard.voters().size();
             if (voters < state.replicasWanted()) {
@@ -72,9 +75,9 @@ public record Health(String word, List<String> problems) {
         if (gathering) {
             return new Health("degraded", List.of(COLLECTING));
         }
-        List<String> all = new ArrayList<>(leaderless);
+        List<String> all = new ArrayList<>(outages);
         all.addAll(problems);
-        return new Health(!leaderless.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded", all);
+        return new Health(!outages.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded", all);
     }
 
     /** This health with a problem for each process that does not simply serve, unless it has one for that already. */
@@ -142,6 +145,23 @@ public record Health(String word, List<String> problems) {
     /** Whether the leading coordinator is too new to know the problems. */
     boolean isCollecting() {
         return problems.contains(COLLECTING);
+    }
+
+    /** The sentence for the summary of an unavailable cluster. Outages come first among the problems. */
+    String outage() {
+        return problems.getFirst().contains(ClusterView.CANNOT_COMMIT)
+                ? "A shard cannot commit writes."
+                : "A shard has no leader.";
+    }
+
+    private static Optional<String> cannotCommit(ShardHealth health) {
+        List<String> stores = health.commitBlockers().stream()
+                .map(voter -> voter.store().name())
+                .toList();
+        return stores.isEmpty()
+                ? Optional.empty()
+                : Optional.of("shard " + health.shard().shard() + ClusterView.CANNOT_COMMIT
+                        + ": entries are not stored on " + String.join(", ", stores));
     }
 
     private static String replicaName(int shard, String store) {

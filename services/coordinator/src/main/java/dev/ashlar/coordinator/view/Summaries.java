@@ -56,7 +56,7 @@ public final class Summaries {
                         sentence(leaving.get(false), "restarting"),
                         sentence(leaving.get(true), "leaving"),
                         sentence(restarts.overdue(), "overdue after a planned stop"),
-                        health.word().equals("unavailable") ? "A shard has no leader." : toleranceText(tolerance))
+                        health.word().equals("unavailable") ? health.outage() : toleranceText(tolerance))
                 .filter(sentence -> !sentence.isEmpty())
                 .collect(Collectors.joining(" "));
         return new ClusterSummary(

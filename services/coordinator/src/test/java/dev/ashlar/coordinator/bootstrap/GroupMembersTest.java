@@ -10,7 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
+import dev.ashlar.common.cluster.MemberProgress;
+import dev.ashlar.common.cluster.ProcessReport;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 
@@ -23,8 +26,9 @@ class GroupMembersTest {
 
     /**
      * Notation of members and answers: {@code a1} is coordinator a with disk 1; {@code c2+} asks to join, {@code c2!}
-     * belongs to another cluster, a question mark does not answer. The leader is {@code a1}; replica numbers are the
-     * numbers of the disks.
+     * belongs to another cluster, a question mark does not answer. The leader is {@code a1}; replica numbers are
+     * derived from name and disk. Of those that answer, {@code ~} is silent to the leader, {@code _} stores entries late, and
+     * {@code #} has a full disk.
      */
     @ParameterizedTest(name = "voters {0}, learner {1} with {2} entries, answers {3}: {4}")
     @CsvSource({
@@ -45,6 +49,14 @@ class GroupMembersTest {
         // Discovery does not name a voter: DNS omits a pod that has no address yet.
         "a1 b1 c1, '', 0,    a1 b1,            ''",
         "a1 b1 c1 d1 e1, '', 0, a1 b1 c1,      ''",
+        // A response over HTTP does not make a member healthy.
+        "a1 b1,    c2, 1000, a1 b1 c2~+,       ''",
+        "a1 b1,    c2, 1000, a1 b1 c2_+,       ''",
+        "a1 b1,    c2, 1000, a1 b1 c2#+,       ''",
+        "a1 b1 c1, c2, 1000, a1 b1~ c2+,       ''",
+        "a1 b1 c1, c2, 1000, a1 b1# c2+,       ''",
+        "a1 b1 c1, c2, 1000, a1 b1_ c2+,       remove c1", // the group depends on b1 already
+        "a1 b1 c1, d1, 1000, a1 b1# c1~ d1+,   ''",
         // More coordinators.
         "a1 b1 c1, '', 0,    a1 b1 c1 d1+ e1+, add d1",
         "a1 b1 c1, d1, 1000, a1 b1 c1 d1+ e1+, promote d1",
@@ -85,7 +97,14 @@ class GroupMembersTest {
                 members(voters),
                 learners,
                 matches);
-        return GroupMembers.decide(CLUSTER, status, answers(answers))
+        List<MemberProgress> progress = members(voters + " " + learner).stream()
+                .map(member -> new MemberProgress(
+                        member.replicaId(),
+                        true,
+                        answers.contains(word(member) + "~") ? 4_000 : 0,
+                        answers.contains(word(member) + "_") ? 4_000 : 0))
+                .toList();
+        return GroupMembers.decide(CLUSTER, status, progress, answers(answers))
                 .map(change -> switch (change) {
                     case GroupMembers.Change.AddLearner add -> "add " + word(add.member());
                     case GroupMembers.Change.Promote promote -> "promote " + word(promote.member());
@@ -113,8 +132,13 @@ class GroupMembersTest {
                 word.endsWith("!") ? "another" : CLUSTER,
                 List.of("a.0000000000000001"),
                 1,
-                word.endsWith("+") || word.endsWith("!") ? Long.parseLong(id.diskId(), 16) : 0,
-                null);
+                word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
+                new ProcessReport(
+                        "", 1, "serving", "", "", word.contains("#") ? List.of(Alarms.DISK_FULL) : List.of()));
+    }
+
+    private static long replica(String word) {
+        return Long.parseLong(word.substring(0, 2), 16);
     }
 
     private static List<Member> members(String text) {
@@ -122,7 +146,7 @@ class GroupMembersTest {
         for (String word : text.split(" ")) {
             if (!word.isEmpty()) {
                 StoreId id = parse(word);
-                members.add(new Member(id.toString(), Long.parseLong(id.diskId(), 16)));
+                members.add(new Member(id.toString(), replica(word)));
             }
         }
         return members;
@@ -133,6 +157,6 @@ class GroupMembersTest {
     }
 
     private static String word(Member member) {
-        return StoreId.parse(member.nodeId()).name() + member.replicaId();
+        return Long.toHexString(member.replicaId());
     }
 }

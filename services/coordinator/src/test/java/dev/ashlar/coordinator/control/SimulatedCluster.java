@@ -11,13 +11,14 @@ import java.util.function.BiFunction;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.Order;
+import dev.ashlar.common.cluster.ReplicaCheck;
 import dev.ashlar.common.cluster.ReplicaInfo;
 import dev.ashlar.common.cluster.ReplicaReport;
 import dev.ashlar.coordinator.Fixtures;
-import dev.ashlar.coordinator.HeartbeatRequests;
 import dev.ashlar.coordinator.membership.Fencing;
 import dev.ashlar.coordinator.membership.Observations;
 import dev.ashlar.coordinator.membership.Observed;
+import dev.ashlar.coordinator.placement.StoreOrders;
 import dev.ashlar.coordinator.state.Applied;
 import dev.ashlar.coordinator.state.ClusterCommand;
 import dev.ashlar.coordinator.state.ClusterState;
@@ -25,6 +26,7 @@ import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.ReplicaRecord;
 import dev.ashlar.coordinator.state.ShardChange;
 import dev.ashlar.coordinator.state.ShardRecord;
+import dev.ashlar.coordinator.state.Transition;
 
 /**
  * Simulation of stores, shards and a coordinator group in virtual time, as far as the control loops see them. Checks
@@ -53,6 +55,9 @@ final class SimulatedCluster {
     private final Rules rules;
     private final OrderSource orders;
     private final int zones;
+    /** Whether leaders report the progress of their members, as they do after release 0.3.0. */
+    private final boolean evidence;
+
     private final Map<String, SimulatedStore> stores = new TreeMap<>();
     private final Map<Integer, SimulatedShard> groups = new TreeMap<>();
     private final SafetyChecks safety = new SafetyChecks();
@@ -69,6 +74,7 @@ final class SimulatedCluster {
         this.random = new Random(seed);
         this.rules = rules;
         this.orders = orders;
+        this.evidence = seed % 2 == 0;
         int count = 1 + random.nextInt(6);
         this.zones = 1 + random.nextInt(3);
         int expect = 1 + random.nextInt(count);
@@ -80,7 +86,40 @@ final class SimulatedCluster {
         failOver();
     }
 
-    private void addStore() {
+    /** A cluster with one shard, in one zone. */
+    SimulatedCluster(long seed, int replicas, int count) {
+        this.random = new Random(seed);
+        this.rules = Transition::apply;
+        this.orders = StoreOrders::ordersFor;
+        this.evidence = true;
+        this.zones = 1;
+        this.state = Fixtures.initialized(1, replicas, count);
+        for (int i = 0; i < count; i++) {
+            addStore();
+        }
+        failOver();
+    }
+
+    SimulatedShard group(int shard) {
+        return groups.get(shard);
+    }
+
+    void loseDisk(SimulatedStore store) {
+        store.newDisk(++disks);
+        store.stop(nowMs);
+        store.start(nowMs + random.nextInt(5_000));
+    }
+
+    void loseForGood(SimulatedStore store) {
+        store.stop(nowMs);
+        store.goneForGood = true;
+    }
+
+    void decommission(SimulatedStore store) {
+        apply(new ClusterCommand.SetIntent(store.id(), Intent.DECOMMISSION, "asked for", nowMs, false));
+    }
+
+    void addStore() {
         int number = stores.size();
         SimulatedStore store =
                 new SimulatedStore("store-" + number, zones == 1 ? "" : "zone-" + number % zones, ++disks);
@@ -143,17 +182,14 @@ final class SimulatedCluster {
             }
             case 5, 6 -> {
                 if (!one.goneForGood && canLose(one)) {
-                    one.newDisk(++disks);
-                    one.stop(nowMs);
-                    one.start(nowMs + random.nextInt(5_000));
+                    loseDisk(one);
                 }
             }
             case 7 -> failOver();
             case 8 -> one.slowUntilMs = nowMs + random.nextInt(20_000);
             case 9 -> {
                 if (random.nextInt(3) == 0 && canLose(one)) {
-                    one.stop(nowMs);
-                    one.goneForGood = true;
+                    loseForGood(one);
                     one.copies.clear();
                 }
             }
@@ -231,7 +267,12 @@ final class SimulatedCluster {
 
     private HeartbeatRequest request(SimulatedStore store) {
         List<ReplicaReport> reports = new ArrayList<>();
+        List<ReplicaCheck> checks = new ArrayList<>();
         store.copies.forEach((shard, copy) -> {
+            if (copy.damaged) {
+                checks.add(new ReplicaCheck(shard, copy.replica, 0, 0, "", "Corruption: a bad block"));
+                return;
+            }
             SimulatedShard group = groups.get(shard);
             boolean member = group.isMember(copy.replica);
             long leader = member ? group.leader : 0;
@@ -255,10 +296,27 @@ final class SimulatedCluster {
                     changing ? copy.applied + 1 : copy.membersIndex,
                     members,
                     null,
-                    null));
+                    evidence ? group.progress(nowMs) : null));
         });
-        return HeartbeatRequests.plain(
-                store.name, store.id().diskId(), store.incarnation, "up", reports, List.of(), List.of(), 0, 0);
+        return new HeartbeatRequest(
+                store.name,
+                store.id().diskId(),
+                store.incarnation,
+                "up",
+                reports,
+                List.of(),
+                List.of(),
+                0,
+                0,
+                "",
+                List.of(),
+                checks,
+                0,
+                0,
+                null,
+                0,
+                null,
+                null);
     }
 
     private void obey(SimulatedStore store, Order order) {

@@ -6,8 +6,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import dev.ashlar.common.StoreId;
+import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.ReplicaInfo;
 
@@ -32,6 +34,9 @@ final class SimulatedShard {
     long index;
     long leader;
     int term;
+    /** A real group uses new members before it commits them, so each of these orders would stop it. */
+    final List<Order> ordersWithoutQuorum = new ArrayList<>();
+
     private Optional<Pending> pending = Optional.empty();
 
     SimulatedShard(int shard, List<ReplicaInfo> members, Map<String, SimulatedStore> stores, Random random) {
@@ -42,8 +47,9 @@ final class SimulatedShard {
     }
 
     void tick(long nowMs) {
+        running(members).forEach(member -> copy(member).orElseThrow().respondedMs = nowMs);
         List<ReplicaInfo> alive = running(voters(members));
-        if (leader != 0 && alive.stream().noneMatch(voter -> voter.replica() == leader)) {
+        if (leader != 0 && alive.stream().noneMatch(voter -> voter.replica() == leader && isIntact(voter))) {
             leader = 0;
             // The last proposal of the dead leader may have reached a majority, or no other replica.
             pending.filter(change -> random.nextBoolean() && isPossible(change.members(), nowMs))
@@ -76,8 +82,16 @@ final class SimulatedShard {
         SimulatedCluster.check(
                 copy(winner).orElseThrow().applied >= index,
                 "shard " + shard + ": the new leader lacks committed entries");
-        leader = winner.replica();
-        term++;
+        // A witness that wins passes its log and the leadership on.
+        long stored = copy(winner).orElseThrow().applied;
+        Stream.concat(Stream.of(winner), alive.stream())
+                .filter(this::isIntact)
+                .findFirst()
+                .ifPresent(successor -> {
+                    copy(successor).orElseThrow().applied = stored;
+                    leader = successor.replica();
+                    term++;
+                });
     }
 
     private void replicate(List<ReplicaInfo> alive, long nowMs) {
@@ -165,6 +179,9 @@ final class SimulatedShard {
             case "remove" -> {}
             default -> throw new AssertionError("unexpected order " + order);
         }
+        if (!isMajority(running(voters(after)), after)) {
+            ordersWithoutQuorum.add(order);
+        }
         pending = Optional.of(new Pending(List.copyOf(after), nowMs + CHANGE_TIMEOUT_MS));
     }
 
@@ -188,6 +205,26 @@ final class SimulatedShard {
                         copy(voter).filter(copy -> copy.applied == index).isPresent() && !store(voter).goneForGood)
                 .toList();
         return isMajority(others, members);
+    }
+
+    /** The leader's evidence of the members. */
+    List<MemberProgress> progress(long nowMs) {
+        return members.stream()
+                .flatMap(member -> copy(member).stream())
+                .map(copy -> new MemberProgress(copy.replica, copy.applied > 0, nowMs - copy.respondedMs, 0))
+                .toList();
+    }
+
+    /** The stores of the running voters that are not damaged. */
+    List<SimulatedStore> intactVoters() {
+        return running(voters(members)).stream()
+                .filter(this::isIntact)
+                .map(this::store)
+                .toList();
+    }
+
+    private boolean isIntact(ReplicaInfo member) {
+        return !copy(member).orElseThrow().damaged;
     }
 
     boolean isChanging() {

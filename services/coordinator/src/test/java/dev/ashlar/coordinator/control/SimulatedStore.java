@@ -17,6 +17,10 @@ final class SimulatedStore {
         long membersIndex;
         List<ReplicaInfo> members;
         long catchesUpAtMs = Long.MAX_VALUE;
+        /** A witness: it votes and stores entries, but does not lead, and its store reports only the damage. */
+        boolean damaged;
+
+        long respondedMs;
 
         Copy(long replica, List<ReplicaInfo> members) {
             this.replica = replica;

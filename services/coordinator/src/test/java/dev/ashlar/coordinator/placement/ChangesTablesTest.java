@@ -170,20 +170,13 @@ class ChangesTablesTest {
     @Test
     void damagedVoterIsReplaced() {
         ClusterState state = placed(withStores(1, 3, "a", "b", "c"), "a b c");
-        Observed well = steady(state, "a");
-        Observed observed = new Observed(
-                0,
-                well.stores(),
-                well.leaders(),
-                well.members(),
-                well.changesSinceMs(),
-                well.transferNotBeforeMs(),
-                well.changeNotBeforeMs(),
-                Map.of(0, Map.of(2L, "it differs")),
-                Map.of());
+        Observed observed = withDamageOfB(steady(state, "a"), "it differs");
         ClusterState removing = after(
                 state, Repair.decide(state, observed, REPAIR_AFTER_MS, NOW, 1).toArray(ClusterCommand[]::new));
         assertThat(StoreOrders.ordersFor(id("a"), removing, observed, NOW))
+                .as("before fresh heartbeats")
+                .isEmpty();
+        assertThat(orders(removing, "a", observed))
                 .extracting(Order::type, order -> order.target().replica())
                 .containsExactly(tuple("remove", 2L));
 
@@ -199,6 +192,45 @@ class ChangesTablesTest {
                         .map(change -> change.kind() + " on "
                                 + change.addOn().getFirst().name()))
                 .containsExactly("add_replica on b");
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource({"a bad block, rebuild_replica", "its checksum at index 7 differs, remove_replica"})
+    void damagedVoterWaitsForASpareStoreUnlessItServesWrongData(String damage, String kind) {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c", "d"), "a b c");
+
+        assertThat(Repair.decide(state, withDamageOfB(steady(state, "a"), damage), REPAIR_AFTER_MS, NOW, 1))
+                .singleElement()
+                .hasFieldOrPropertyWithValue("kind", kind)
+                .hasFieldOrPropertyWithValue("removes", 2L);
+    }
+
+    @Test
+    void damagedVoterFreesItsStoreWhenTheSpareLacksDiskSpace() {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c", "d"), "a b c");
+        long epoch = state.shards().get(0).epoch();
+        state = after(state, change(ShardChange.REBUILD, epoch, List.of(id("d")), 2, ChangeStep.CREATING));
+        Observed observed = withDamageOfB(withoutDiskSpace(steady(state, "a"), "d"), "a bad block");
+
+        state = after(state, Changes.decide(state, observed, NOW, 1).toArray(ClusterCommand[]::new));
+
+        assertThat(Repair.decide(state, observed, REPAIR_AFTER_MS, NOW, 1))
+                .singleElement()
+                .hasFieldOrPropertyWithValue("kind", ShardChange.REMOVE)
+                .hasFieldOrPropertyWithValue("removes", 2L);
+    }
+
+    private static Observed withDamageOfB(Observed seen, String damage) {
+        return new Observed(
+                0,
+                seen.stores(),
+                seen.leaders(),
+                seen.members(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(0, Map.of(2L, damage)),
+                Map.of());
     }
 
     /** Regression: repair tried a store without disk space again and again, although another one had some. */
@@ -394,7 +426,19 @@ class ChangesTablesTest {
         throw new AssertionError("no end after " + steps);
     }
 
-    private static List<Order> orders(ClusterState state, String leader, Observed observed) {
+    /** The orders for the leader, one heartbeat after the change has reached its step. */
+    private static List<Order> orders(ClusterState state, String leader, Observed seen) {
+        Map<Long, Long> sinceMs = Map.of(state.changeOf(0).orElseThrow().order(), NOW - 1_000);
+        Observed observed = new Observed(
+                0,
+                seen.stores(),
+                seen.leaders(),
+                seen.members(),
+                sinceMs,
+                Map.of(),
+                Map.of(),
+                seen.damaged(),
+                Map.of());
         Optional<StoreId> store = state.shards().get(0).replicas().stream()
                 .map(ReplicaRecord::store)
                 .filter(id -> id.name().equals(leader))

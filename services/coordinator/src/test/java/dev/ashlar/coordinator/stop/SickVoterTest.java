@@ -15,6 +15,7 @@ import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.MemberProgress;
 import dev.ashlar.coordinator.Fixtures;
 import dev.ashlar.coordinator.journal.Journal;
+import dev.ashlar.coordinator.membership.ShardHealth;
 import dev.ashlar.coordinator.membership.VoterHealth;
 import dev.ashlar.coordinator.placement.LeaderMoves;
 import dev.ashlar.coordinator.placement.LeaderSpread;
@@ -139,6 +140,48 @@ class SickVoterTest {
         assertThat(scene.gate("c")).isNotEmpty();
         assertThat(keepAsking(scene, "c")).isEmpty();
         assertThat(scene.stop("b")).contains("shard 0: c is stopping");
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource({
+        "ok hung hung,       'b, c'",
+        "ok full full,       'b, c'",
+        "ok at-limit dead,   'b, c'",
+        "full,               a",
+        "ok hung,            b",
+        "ok hung hung full,  'b, c, d'",
+        "ok broken dead,     ''",
+        "ok at-limit ok,     ''",
+        "ok link link,       ''",
+        "ok ok hung hung,    ''", // two of four voters commit
+        "ok down down,       ''", // they reach their leader, though no coordinator
+    })
+    void aShardThatCannotCommitIsUnavailable(String faults, String stalled) {
+        Scene scene = scene(faults);
+
+        Health health = health(scene);
+
+        assertThat(health.word().equals("unavailable")).isEqualTo(!stalled.isEmpty());
+        if (!stalled.isEmpty()) {
+            assertThat(health.problems())
+                    .startsWith("shard 0 cannot commit writes: entries are not stored on " + stalled);
+            assertThat(summary(scene).text()).isEqualTo("A shard cannot commit writes.");
+        }
+    }
+
+    @Test
+    void aFreshResponseMustReachBothTheCoordinatorAndTheLeader() {
+        Scene scene = scene("ok ok ok");
+        scene.silentSinceMs.put("b", NOW - 2_000);
+        scene.silentToLeaderMs.put("c", 2_000L);
+        ShardRecord shard = scene.state.shards().get(0);
+
+        ShardHealth health = new ShardHealth(scene.state, shard, scene.observed(), NOW);
+
+        assertThat(shard.voters())
+                .allMatch(voter -> health.of(voter).isHealthy())
+                .map(voter -> health.hasRespondedSince(voter, NOW - 1_000))
+                .containsExactly(true, false, false);
     }
 
     @Test
@@ -274,6 +317,14 @@ class SickVoterTest {
                 case "broken" -> {
                     scene.damaged.add(name);
                     scene.notRunning.add(name);
+                }
+                case "at-limit" -> {
+                    scene.damaged.add(name);
+                    scene.unstoredMs.put(name, 10_000L);
+                }
+                case "dead" -> {
+                    scene.silentSinceMs.put(name, NOW - StoreStop.GONE_MS);
+                    scene.silentToLeaderMs.put(name, StoreStop.GONE_MS);
                 }
                 case "cut" -> scene.cutOff.add(name);
                 case "lag" -> scene.lagEntries.put(name, Limits.GATE_LAG_ENTRIES_MAX + 1);

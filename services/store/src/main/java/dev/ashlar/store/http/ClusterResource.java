@@ -142,6 +142,7 @@ public class ClusterResource {
                 problems.add("shard " + shard.shard() + NO_LEADER);
             }
         }
+        boolean stalled = problems.stream().anyMatch(problem -> problem.contains(ClusterView.CANNOT_COMMIT));
         return new ClusterView(
                 state.clusterId(),
                 membership.name(),
@@ -154,7 +155,7 @@ public class ClusterResource {
                         : map.coordinators().stream()
                                 .map(each -> current ? each : each.outdated())
                                 .toList(),
-                leaderless || shards.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded",
+                leaderless || stalled || shards.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded",
                 problems,
                 access.isOn(),
                 Timeline.NONE);

@@ -20,6 +20,8 @@ public record ClusterView(
         Timeline timeline,
         ClusterSummary summary,
         ArchiveStatus archive) {
+    /** Follows "shard N" in the problem of a shard that has a leader, but too few voters that store entries. */
+    public static final String CANNOT_COMMIT = " cannot commit writes";
 
     public ClusterView {
         timeline = timeline == null ? Timeline.NONE : timeline;

@@ -77,7 +77,9 @@ class DiskFaultTest {
         }
         everyAcknowledgedValueIsThere();
         assertThat(cluster.view(store).orElseThrow().problems()).anyMatch(problem -> problem.startsWith("disk_full"));
-        assertThat(cluster.view(store).orElseThrow().health()).isEqualTo("degraded");
+        cluster.await(
+                "the status to say that writes fail",
+                () -> cluster.view(store).orElseThrow().health().equals("unavailable"));
 
         disk().makeRoom();
         cluster.await("writes to be taken again", () -> put("room").status() < 300);
