@@ -22,6 +22,9 @@ import dev.ashlar.common.memory.Resource;
  *   <li>Without room it waits, and holds nothing of that pool, so partial messages cannot deadlock. The bytes that have arrived
  *       count as {@linkplain Account#tryReserveQueued queued}.
  *   <li>On a slow connection, a message gives back the memory for the bytes that have not arrived.
+ *   <li>A proxy such as HAProxy delivers no stream of a client while one of them lacks credit (head-of-line blocking). So before
+ *       a connection counts as slow, its waiting messages are <i>read ahead</i>: they keep their turn, but may arrive. They borrow
+ *       {@link Resource#RESPONSE_BYTES}, the largest pool, since such a burst completes only when nearly all of it has arrived.
  * </ol>
  */
 final class BodyMemory {
@@ -46,6 +49,15 @@ final class BodyMemory {
         /** Undoes {@link #pause}. */
         void resume();
 
+        /** Lets the waiting messages of the connection arrive. Returns false when none waits. */
+        default boolean startReadAhead() {
+            return false;
+        }
+
+        default boolean isReadingAhead() {
+            return false;
+        }
+
         /** Ends a request that cannot wait. */
         void refuse();
 
@@ -56,8 +68,10 @@ final class BodyMemory {
     private final Source source;
     private Account account;
     private Reservation held;
-    /** Memory for which {@link #held} has no room. This field and the next two are null while unused. */
+    /** Memory for which {@link #held} has no room. This field and the next three are null while unused. */
     private Reservation queued;
+    /** Memory of a message that is read ahead. */
+    private Reservation borrowed;
 
     private CompletableFuture<Reservation> awaited;
     private ScheduledFuture<?> paceTimer;
@@ -96,8 +110,13 @@ final class BodyMemory {
         return taken;
     }
 
-    boolean isWaiting() {
+    private boolean isWaiting() {
         return awaited != null;
+    }
+
+    /** Whether the client must not send more. */
+    boolean isPaused() {
+        return isWaiting() && !source.isReadingAhead();
     }
 
     int expected() {
@@ -121,7 +140,7 @@ final class BodyMemory {
     private void admit(long amount) {
         advanceBytes = amount;
         if (!isComplete && expected > Inbox.SHORT_BYTES) {
-            watchPace();
+            watchPace(true);
         }
     }
 
@@ -186,9 +205,29 @@ final class BodyMemory {
             held.resize(needed);
         }
         boolean isHeld = missing <= 0 || (!isWaiting() && held.tryGrowOutOfTurn(missing));
-        boolean fits = holdQueued(isHeld ? 0 : missing);
+        boolean fits = holdQueued(borrow(isHeld ? 0 : missing));
         watchStall();
         return fits;
+    }
+
+    /** Borrows up to an amount for a message that is read ahead, and gives back any surplus. Returns what is still missing. */
+    private long borrow(long amount) {
+        boolean mayGrow = isWaiting() && source.isReadingAhead() && bufferBytes > Inbox.SHORT_BYTES;
+        if (borrowed == null) {
+            if (!mayGrow) {
+                return amount;
+            }
+            setEvictable(false);
+            borrowed = account.empty(Resource.RESPONSE_BYTES);
+        }
+        long more = amount - borrowed.amount();
+        if (more < 0) {
+            borrowed.resize(amount);
+        } else if (more > 0 && mayGrow && account.hasRoom(Resource.RESPONSE_BYTES, Budget.SMALL_BYTES + more)) {
+            // The limit of a large reservation applies, so that small responses find room.
+            borrowed.tryGrowOutOfTurn(more);
+        }
+        return amount - borrowed.amount();
     }
 
     private boolean holdQueued(long amount) {
@@ -225,15 +264,17 @@ final class BodyMemory {
         setEvictable(false);
     }
 
-    private void watchPace() {
+    private void watchPace(boolean mayBeBlocked) {
         stopPaceTimer();
         long before = source.receivedBytes();
-        paceTimer = source.timers().schedule(() -> checkPace(before), PACE_MS, TimeUnit.MILLISECONDS);
+        paceTimer = source.timers().schedule(() -> checkPace(before, mayBeBlocked), PACE_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void checkPace(long receivedBefore) {
+    private void checkPace(long receivedBefore, boolean mayBeBlocked) {
         if (source.receivedBytes() - receivedBefore >= PACE_BYTES) {
-            watchPace();
+            watchPace(true);
+        } else if (mayBeBlocked && source.startReadAhead()) {
+            watchPace(false);
         } else {
             advanceBytes = 0;
             hold(bufferBytes);
@@ -247,9 +288,9 @@ final class BodyMemory {
         }
     }
 
-    /** The client cannot send while its request waits, which is no stall. */
+    /** The client cannot send while its request is paused, which is no stall. */
     private void watchStall() {
-        setEvictable(!isComplete && !isWaiting() && bufferBytes + advanceBytes > 0);
+        setEvictable(!isComplete && !isPaused() && bufferBytes + advanceBytes > 0);
     }
 
     private void setEvictable(boolean evictable) {
@@ -263,6 +304,9 @@ final class BodyMemory {
         action.accept(held);
         if (queued != null) {
             action.accept(queued);
+        }
+        if (borrowed != null) {
+            action.accept(borrowed);
         }
     }
 }

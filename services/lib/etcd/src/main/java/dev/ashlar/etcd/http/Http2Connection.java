@@ -96,6 +96,7 @@ final class Http2Connection extends ByteToMessageDecoder {
     private long receivedBytes;
     private int waitingStreams;
     private int initialWindow = STREAM_WINDOW_BYTES;
+    private boolean isReadingAhead;
     private int resets;
     private long resetsSinceNanos = System.nanoTime();
     private boolean isDraining;
@@ -156,6 +157,7 @@ final class Http2Connection extends ByteToMessageDecoder {
     /** Counts a stream that begins or ceases to wait for memory. */
     void countWaiting(int difference) {
         waitingStreams += difference;
+        isReadingAhead &= waitingStreams > 0;
         int window = waitingStreams == 0
                 ? STREAM_WINDOW_BYTES
                 : waitingStreams >= BURST_STREAMS ? BURST_WINDOW_BYTES : initialWindow;
@@ -164,6 +166,19 @@ final class Http2Connection extends ByteToMessageDecoder {
             frames.settings(Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, window);
             later(() -> streams.values().forEach(Http2Stream::grantCredit));
         }
+    }
+
+    /** Gives credit to the streams that wait for memory, until none waits. Returns false when none waits now. */
+    boolean startReadAhead() {
+        if (waitingStreams > 0 && !isReadingAhead) {
+            isReadingAhead = true;
+            later(() -> streams.values().forEach(Http2Stream::grantCredit));
+        }
+        return isReadingAhead;
+    }
+
+    boolean isReadingAhead() {
+        return isReadingAhead;
     }
 
     /** Runs a task after the present one, in the Vert.x context of the connection. Any thread. */

@@ -211,7 +211,7 @@ public final class Http2Stream implements Exchange {
 
     /** Lets the client send the expected message, and one window more. */
     void grantCredit() {
-        if (hasData && !isEnded && !inbox.isComplete() && !bodyMemory.isWaiting()) {
+        if (hasData && !isEnded && !inbox.isComplete() && !bodyMemory.isPaused()) {
             int wanted = bodyMemory.expected() + Http2Connection.STREAM_WINDOW_BYTES - inbox.size();
             int more = wanted - (connection.initialWindow() - received);
             if (more >= CREDIT_BYTES) {
@@ -435,6 +435,16 @@ public final class Http2Stream implements Exchange {
                     deliver();
                 }
             });
+        }
+
+        @Override
+        public boolean startReadAhead() {
+            return connection.startReadAhead();
+        }
+
+        @Override
+        public boolean isReadingAhead() {
+            return connection.isReadingAhead();
         }
 
         @Override

@@ -391,6 +391,59 @@ class Http2ConnectionTest {
         assertThat(budget.reserved(Resource.REQUEST_BYTES)).isEqualTo(1_000);
     }
 
+    /** Regression: HAProxy delivers no stream while one lacks credit, so the admitted bodies lost their memory. */
+    @Test
+    void waitingBodiesThatBlockAProxyAreReadAheadAndKeepTheirTurn() {
+        client.server.freezeTime();
+        List.of(1, 3, 5, 7).forEach(this::beginLargeBody);
+        List<byte[]> bodies = new ArrayList<>();
+        client.streams.getLast().read(1 << 20, bodies::add, () -> {});
+        client.received();
+
+        pace();
+        assertThat(client.received()).containsExactly("7 window 1048576");
+        client.data(7, bytes((1 << 20) - 1_000), 0, true).send();
+
+        assertThat(bodies).isEmpty();
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isEqualTo(6 << 20);
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isGreaterThanOrEqualTo(1 << 20);
+        client.cancel(1).send().received();
+        assertThat(bodies).hasSize(1);
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isZero();
+    }
+
+    @Test
+    void aBodyWithoutRoomToBeReadAheadIsRefused() {
+        client.server.freezeTime();
+        List.of(1, 3, 5, 7).forEach(this::beginLargeBody);
+        pace();
+        budget.anonymous().empty(Resource.RESPONSE_BYTES).resize(POOL_BYTES);
+        budget.anonymous().empty(Resource.SESSION_BYTES).resize(POOL_BYTES);
+        client.received();
+
+        client.data(7, bytes(500_000), 0, false).send();
+
+        assertThat(client.received()).containsExactly("7 reset ENHANCE_YOUR_CALM");
+    }
+
+    @Test
+    void aConnectionThatStaysSlowAfterTheReadAheadGivesItsMemoryBack() {
+        client.server.freezeTime();
+        List.of(1, 3, 5, 7).forEach(this::beginLargeBody);
+
+        for (int i = 0; i < 3; i++) {
+            pace();
+        }
+
+        assertThat(budget.reserved(Resource.REQUEST_BYTES)).isEqualTo(4_000);
+    }
+
+    private void pace() {
+        client.server.advanceTimeBy(BodyMemory.PACE_MS, TimeUnit.MILLISECONDS);
+        client.server.runPendingTasks();
+        client.server.runPendingTasks();
+    }
+
     @Test
     void clientsThatStallAreEvictedWhenOthersNeedTheRoom() {
         List<Runnable> checks = new ArrayList<>();
