@@ -47,6 +47,7 @@ public class EtcdPort {
     private final AutoCompaction compaction;
     private final KeyspaceMetrics metrics;
     private final CallRecorder recorder;
+    private final DeletedKeyspaces deleted;
     private Optional<EtcdServer> server = Optional.empty();
 
     @Inject
@@ -60,7 +61,8 @@ public class EtcdPort {
             KeysJoin join,
             AutoCompaction compaction,
             KeyspaceMetrics metrics,
-            CallRecorder recorder) {
+            CallRecorder recorder,
+            DeletedKeyspaces deleted) {
         this.vertx = vertx;
         this.config = config;
         this.budget = memory.budget();
@@ -71,6 +73,7 @@ public class EtcdPort {
         this.compaction = compaction;
         this.metrics = metrics;
         this.recorder = recorder;
+        this.deleted = deleted;
     }
 
     /**
@@ -85,6 +88,7 @@ public class EtcdPort {
         declared.start();
         compaction.start();
         metrics.start();
+        deleted.start();
         if (config.etcdPort() == 0) {
             return;
         }

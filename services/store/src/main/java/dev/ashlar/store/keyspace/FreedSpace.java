@@ -36,6 +36,8 @@ final class FreedSpace {
                 peakBytes.remove(number);
                 keyspace.ifPresent(exists -> peakBytes.put(number, bytes));
                 compact.accept(number);
+            } else if (keyspace.isEmpty() && !Compactions.isWorthwhile(peak, peak)) {
+                peakBytes.remove(number);
             }
         }
     }

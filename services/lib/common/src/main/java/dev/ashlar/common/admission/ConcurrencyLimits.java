@@ -29,7 +29,7 @@ public final class ConcurrencyLimits {
         return new ConcurrencyLimits(budget, Long.MAX_VALUE, _ -> false);
     }
 
-    /** The limit of a keyspace, by its number; 0 is {@code default}. The keyspace must exist, since limits stay. */
+    /** The limit of a keyspace, by its number; 0 is {@code default}. The keyspace must exist. */
     public ConcurrencyLimit of(int keyspace) {
         return byKeyspace.computeIfAbsent(
                 keyspace, _ -> create(budget.account(keyspace), () -> isDelayedByOthers.test(keyspace)));
@@ -38,6 +38,11 @@ public final class ConcurrencyLimits {
     /** The limit of all clients that have not shown a right to use their keyspace. */
     public ConcurrencyLimit anonymous() {
         return byKeyspace.computeIfAbsent(-1, _ -> create(budget.anonymous(), () -> false));
+    }
+
+    /** Drops the limits of deleted keyspaces. */
+    public void forget(IntPredicate isDeleted) {
+        byKeyspace.keySet().removeIf(keyspace -> keyspace > 0 && isDeleted.test(keyspace));
     }
 
     private ConcurrencyLimit create(Account account, BooleanSupplier isDelayed) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 
 /**
  * The requests and bytes that all clients of a process may use at the same time, on all ports. Each keyspace reserves through
@@ -111,11 +112,17 @@ public final class Budget {
         return anonymous;
     }
 
-    /** The account of a keyspace, by its number; 0 is {@code default}. The keyspace must exist, since accounts stay. */
+    /** The account of a keyspace, by its number; 0 is {@code default}. The keyspace must exist. */
     public Account account(int keyspace) {
         return keyspace == 0
                 ? defaultAccount
                 : keyspaces.computeIfAbsent(keyspace, first -> newAccount(KEYSPACE_REQUESTS_MAX));
+    }
+
+    /** Drops the accounts of deleted keyspaces. Their open reservations count in the pools until they are closed. */
+    public void forget(IntPredicate isDeleted) {
+        keyspaces.keySet().removeIf(isDeleted::test);
+        forwarded.keySet().removeIf(isDeleted::test);
     }
 
     private Account newAccount(long requestsMax) {

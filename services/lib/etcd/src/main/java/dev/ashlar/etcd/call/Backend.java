@@ -63,6 +63,9 @@ public interface Backend {
     /** Why watches get no changes now: this store has not heard a leader for some seconds, or the keyspace was deleted. */
     Optional<EtcdError> problem();
 
+    /** Whether this store knows that the keyspace was deleted. */
+    boolean isDeleted();
+
     /** Revision that this store has applied. */
     long revision();
 

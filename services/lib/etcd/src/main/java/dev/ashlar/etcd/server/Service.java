@@ -77,8 +77,8 @@ final class Service {
         health.endAll();
     }
 
-    /** Whether nobody has used it for so long that no response can be on its way. */
+    /** Whether the service can be dropped: it has no streams, and its keyspace is deleted or long unused. */
     boolean isIdle() {
-        return streams.isEmpty() && System.nanoTime() - usedNanos > IDLE_NANOS;
+        return streams.isEmpty() && (backend.isDeleted() || System.nanoTime() - usedNanos > IDLE_NANOS);
     }
 }

@@ -223,6 +223,11 @@ final class MemoryBackend implements Backend {
     }
 
     @Override
+    public boolean isDeleted() {
+        return false;
+    }
+
+    @Override
     public Optional<EtcdError> problem() {
         Optional<EtcdError> problem = hasLeader ? Optional.empty() : Optional.of(EtcdError.NO_LEADER);
         problemChecks.incrementAndGet();

@@ -21,6 +21,7 @@ import dev.ashlar.mvcc.Changes;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.ForwardedChanges;
+import dev.ashlar.store.api.StoreAdmission;
 import dev.ashlar.store.config.StoreMemory;
 import dev.ashlar.store.etcd.local.LocalKeyspaces;
 import dev.ashlar.store.etcd.local.Permissions;
@@ -41,11 +42,16 @@ class ChangeFeed {
     private final Load load;
 
     @Inject
-    ChangeFeed(LocalKeyspaces local, LeaderCalls leader, Permissions permissions, StoreMemory memory) {
+    ChangeFeed(
+            LocalKeyspaces local,
+            LeaderCalls leader,
+            Permissions permissions,
+            StoreMemory memory,
+            StoreAdmission admission) {
         this.local = local;
         this.leader = leader;
         this.permissions = permissions;
-        this.load = EtcdLoad.ofStore(memory.budget());
+        this.load = EtcdLoad.ofStore(memory.budget(), admission.limits());
     }
 
     /** Reads a page, for which the caller has reserved memory. */

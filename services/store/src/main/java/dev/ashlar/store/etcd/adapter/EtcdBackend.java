@@ -244,16 +244,20 @@ public final class EtcdBackend implements Backend {
 
     @Override
     public Optional<EtcdError> problem() {
-        Optional<Replica> replica = local.replica();
         if (!local.hearsLeader()) {
             return Optional.of(EtcdError.NO_LEADER);
         }
         if (isBeingCopied()) {
             return Optional.of(EtcdError.COPYING);
         }
-        boolean deleted =
-                replica.map(here -> here.kv().keyspaces().wasDeleted(number)).orElse(gone);
-        return deleted ? Optional.of(EtcdError.NO_KEYSPACE) : Optional.empty();
+        return isDeleted() ? Optional.of(EtcdError.NO_KEYSPACE) : Optional.empty();
+    }
+
+    @Override
+    public boolean isDeleted() {
+        return local.replica()
+                .map(here -> here.kv().keyspaces().wasDeleted(number))
+                .orElse(gone);
     }
 
     private boolean isBeingCopied() {

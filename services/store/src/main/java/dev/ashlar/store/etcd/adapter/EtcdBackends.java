@@ -92,10 +92,12 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
             return;
         }
         vertx.setPeriodic(ASK_EVERY_MS, timer -> {
+            backends.entrySet()
+                    .removeIf(used -> used.getKey() != Keyspaces.DEFAULT
+                            && used.getValue().isDeleted());
             Optional<Replica> replica = local.replica();
             if (replica.isPresent()) {
                 VisibleKeyspaces keyspaces = replica.get().kv().keyspaces();
-                backends.keySet().removeIf(number -> number != Keyspaces.DEFAULT && keyspaces.wasDeleted(number));
                 backends.forEach((number, backend) -> keyspaces.entry(number).ifPresent(entry -> backend.load()
                         .limit(EtcdLoad.requestsPerS(entry))));
             }
@@ -224,6 +226,13 @@ public class EtcdBackends implements Backends, KeyspaceDirectory {
         return Optional.ofNullable(told.get(name))
                 .filter(number ->
                         replica.isEmpty() || !replica.get().kv().keyspaces().wasDeleted(number));
+    }
+
+    /** Whether this store has no use for a keyspace: neither its replica nor any of its clients has that keyspace. */
+    public boolean isUnknown(int number) {
+        return number != Keyspaces.DEFAULT
+                && !backends.containsKey(number)
+                && local.seen(number).isEmpty();
     }
 
     /** The keyspaces that clients of this store use. */

@@ -2,6 +2,7 @@ package dev.ashlar.store.etcd.local;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -56,6 +57,11 @@ final class LeaseLimit {
         }
         count.leases++;
         count.grantsWhileCounting++;
+    }
+
+    /** Drops the counts of deleted keyspaces. */
+    synchronized void forget(IntPredicate isDeleted) {
+        counts.keySet().removeIf(isDeleted::test);
     }
 
     /** @param leases negative when the count has failed */

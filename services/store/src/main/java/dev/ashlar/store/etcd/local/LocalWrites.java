@@ -1,6 +1,7 @@
 package dev.ashlar.store.etcd.local;
 
 import java.io.IOException;
+import java.util.function.IntPredicate;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -75,6 +76,11 @@ public class LocalWrites {
                 .recover(failed -> Future.failedFuture(EtcdError.TIMEOUT.exception()))
                 .compose(step -> finished(replica, number, step))
                 .map(last -> new Applied(LeaseRevokeResponse.getDefaultInstance(), last.revision()));
+    }
+
+    /** Drops the lease counts of deleted keyspaces. */
+    public void forget(IntPredicate isDeleted) {
+        leases.forget(isDeleted);
     }
 
     /** Submits a command without admission. */

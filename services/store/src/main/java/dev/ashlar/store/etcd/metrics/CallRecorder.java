@@ -9,7 +9,6 @@ import jakarta.inject.Singleton;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.vertx.core.Vertx;
 
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.etcd.call.Backend;
@@ -41,9 +40,6 @@ public class CallRecorder implements CallListener {
     private static final String API = "etcd";
     private static final String NO_METHOD = "other";
 
-    private static final long FORGET_EVERY_MS = 600_000;
-
-    private final Vertx vertx;
     private final LocalKeyspaces local;
     private final KeyspaceAudit audit;
     private final AccessLog accessLog;
@@ -57,13 +53,11 @@ public class CallRecorder implements CallListener {
 
     @Inject
     CallRecorder(
-            Vertx vertx,
             LocalKeyspaces local,
             RequestMetrics metrics,
             KeyspaceAudit audit,
             AccessLog accessLog,
             EtcdMetricsPage page) {
-        this.vertx = vertx;
         this.local = local;
         this.audit = audit;
         this.accessLog = accessLog;
@@ -74,13 +68,16 @@ public class CallRecorder implements CallListener {
         this.unserved = metrics.of(API, NO_METHOD, Kind.OTHER);
     }
 
-    /** Creates the series of the calls for keys, and begins to forget the counts of deleted keyspaces. */
+    /** Creates the series of the calls for keys. */
     public void start() {
         Arrays.stream(Method.values())
                 .filter(method -> kind(method).isShort())
                 .forEach(method -> byMethod[method.ordinal()].startAtZero());
-        vertx.setPeriodic(FORGET_EVERY_MS, timer -> byKeyspace.keySet().removeIf(keyspace -> keyspace.problem()
-                .equals(Optional.of(EtcdError.NO_KEYSPACE))));
+    }
+
+    /** Drops the counts of deleted keyspaces. */
+    public void forgetDeleted() {
+        byKeyspace.keySet().removeIf(Backend::isDeleted);
     }
 
     static Kind kind(Method method) {

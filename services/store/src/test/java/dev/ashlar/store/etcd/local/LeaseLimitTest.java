@@ -52,4 +52,17 @@ class LeaseLimitTest {
 
         assertThatThrownBy(() -> grant(1)).hasMessage(EtcdError.TOO_MANY_LEASES.text());
     }
+
+    @Test
+    void onlyTheCountOfADeletedKeyspaceIsForgotten() {
+        grant(1);
+        grant(2);
+
+        limit.forget(keyspace -> keyspace == 2);
+
+        grant(1);
+        assertThat(counts).isEqualTo(2);
+        grant(2);
+        assertThat(counts).isEqualTo(3);
+    }
 }
