@@ -26,7 +26,7 @@ paths:
       responses:
         '200':
           description: The value, in the Content-Type that it was written with
-          headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Shard: {$ref: '#/components/headers/shard'}, Ashlar-Revision: {$ref: '#/components/headers/shardRevision'}, Ashlar-Served-By: {$ref: '#/components/headers/servedBy'}, Ashlar-Consistency: {$ref: '#/components/headers/consistency'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}}
+          headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Shard: {$ref: '#/components/headers/shard'}, Ashlar-Revision: {$ref: '#/components/headers/shardRevision'}, Ashlar-Served-By: {$ref: '#/components/headers/servedBy'}, Ashlar-Consistency: {$ref: '#/components/headers/consistency'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}, Ashlar-Lease: {$ref: '#/components/headers/lease'}}
           content:
             '*/*': {schema: {type: string, format: binary}}
         '304': {description: Unchanged}
@@ -51,7 +51,7 @@ paths:
         - $ref: '#/components/parameters/ifMatch'
         - $ref: '#/components/parameters/have'
       responses:
-        '200': {description: The key exists, headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}}}
+        '200': {description: The key exists, headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}, Ashlar-Lease: {$ref: '#/components/headers/lease'}}}
         '304': {description: Unchanged}
         '400': {description: 'Invalid request; nothing was changed: invalid_argument'}
         '401': {description: 'No token, or one that is not valid: unauthenticated'}
@@ -392,6 +392,76 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+  /v1/keyspaces/{name}/leases:
+    parameters:
+      - $ref: '#/components/parameters/keyspace'
+    post:
+      operationId: grantLease
+      summary: Grant a lease, whose keys are deleted when it ends
+      description: The leases are those of etcd's API. The keyspace default of a cluster with one shard has none over HTTP.
+      tags: [leases]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/LeaseRequest'}
+            example: {ttl: 30s}
+      responses:
+        '201':
+          description: Granted
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Lease'}}
+        '409': {$ref: '#/components/responses/conflict'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupported'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
+  /v1/keyspaces/{name}/leases/{id}:
+    parameters:
+      - $ref: '#/components/parameters/keyspace'
+      - $ref: '#/components/parameters/leaseId'
+    get:
+      operationId: getLease
+      summary: The remaining time of a lease, and its keys
+      tags: [leases]
+      parameters:
+        - {name: keys, in: query, description: Also lists the keys, schema: {$ref: '#/components/schemas/Flag'}}
+      responses:
+        '200':
+          description: The lease exists
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Lease'}}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '503': {$ref: '#/components/responses/unavailable'}
+    delete:
+      operationId: revokeLease
+      summary: End a lease, and delete its keys
+      tags: [leases]
+      responses:
+        '204': {description: Revoked}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+  /v1/keyspaces/{name}/leases/{id}/renew:
+    parameters:
+      - $ref: '#/components/parameters/keyspace'
+      - $ref: '#/components/parameters/leaseId'
+    post:
+      operationId: renewLease
+      summary: Give a lease its whole time to live again
+      tags: [leases]
+      responses:
+        '200':
+          description: Renewed
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Lease'}}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/conflict'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
   /v1/backup:
     get:
       operationId: backup
@@ -646,6 +716,16 @@ components:
       description: Name of a keyspace; clients of etcd select it by the first label of their host name
       schema: {type: string, pattern: '^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$'}
       example: team-a
+    leaseId:
+      name: id
+      in: path
+      required: true
+      schema: {$ref: '#/components/schemas/LeaseId'}
+    lease:
+      name: lease
+      in: query
+      description: Attaches the key to this lease. Such a put stores no Content-Type, and takes no Idempotency-Key
+      schema: {$ref: '#/components/schemas/LeaseId'}
     consistency:
       name: consistency
       in: query
@@ -706,6 +786,9 @@ components:
     expiresInMs:
       description: "What is left of the key's time to live, in milliseconds; absent if it has none"
       schema: {type: integer, format: int64}
+    lease:
+      description: The lease of the key; absent if it has none
+      schema: {$ref: '#/components/schemas/LeaseId'}
     retryAfter:
       description: Seconds after which a retry may succeed
       schema: {type: integer, minimum: 1}
@@ -728,7 +811,7 @@ components:
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     notFound:
-      description: 'Not found: not_found'
+      description: 'Not found: not_found, lease_not_found'
       content:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
     notAllowed:
@@ -837,7 +920,7 @@ components:
         detail: {type: string}
         code:
           type: string
-          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, restoring, timeout, keyspace_full]
+          enum: [invalid_argument, unauthenticated, forbidden, not_found, method_not_allowed, cross_shard, locked, conflict, compacted, revision_mismatch, exists, fenced, key_too_long, value_too_large, unsupported_media_type, too_many_requests, internal, no_leader, draining, disk_full, stale, restoring, timeout, keyspace_full, lease_not_found]
         owner: {type: string, description: Who holds the lock; with locked}
         fencing_token: {type: integer, format: int64, description: Of the holder; with locked}
         expires_in_ms: {type: integer, format: int64, description: When it becomes free at the latest; with locked}
@@ -866,7 +949,7 @@ components:
         revision: {type: integer, format: int64}
         content_type: {type: string}
         expires_in_ms: {type: integer, format: int64, description: What is left of its time to live; absent if it has none}
-        lease_expires_in_ms: {type: integer, format: int64, description: "What is left of its lease of etcd's API; absent if it has none"}
+        lease_expires_in_ms: {type: integer, format: int64, description: "What is left of its lease; absent if it has none"}
     RangeDeleted:
       type: object
       required: [deleted, atomic]
@@ -1007,6 +1090,24 @@ components:
         id: {type: string, description: The cursor after this event}
         retry: {type: integer, description: In milliseconds}
         data: {type: string, contentMediaType: application/json}
+    LeaseId:
+      type: string
+      description: Hexadecimal, as etcdctl shows it
+      pattern: '^[0-9a-fA-F]{1,16}$'
+    LeaseRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        ttl: {$ref: '#/components/schemas/Duration', description: 'From 1s to 8760h; 30s when it is left out. Rounded up to whole seconds, and to at least 2s'}
+    Lease:
+      type: object
+      required: [id, ttl_ms]
+      properties:
+        id: {$ref: '#/components/schemas/LeaseId'}
+        ttl_ms: {type: integer, format: int64, description: The granted time to live}
+        expires_in_ms: {type: integer, format: int64, description: 'Of a read: the remaining time, rounded down to seconds'}
+        keys: {type: array, items: {type: string}, description: 'With keys: the first 1,000'}
+        more: {type: boolean, description: 'With keys: whether the lease has others'}
     LockRequest:
       type: object
       required: [owner]

@@ -95,6 +95,8 @@ class RoutesHaveRulesTest {
         // No route has the path of a key. The history is served in one keyspace only, which has it at /v1/history too.
         served.add("/v1/keyspaces/{name}/kv/{key}");
         served.remove("/v1/keyspaces/{name}/history");
+        // Without a keyspace, these paths only say where leases are.
+        served.removeIf(path -> path.startsWith("/v1/leases"));
         assertThat(documented).containsExactlyInAnyOrderElementsOf(served);
     }
 

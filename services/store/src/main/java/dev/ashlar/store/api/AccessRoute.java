@@ -52,6 +52,9 @@ public class AccessRoute {
             // Their keys stand in the body: they check each of them with require.
             .anyToken("POST", "/v1/txn")
             .anyToken("POST", "/v1/batch")
+            // The keyspace checks the rights on a lease, as for etcd's API.
+            .anyToken("POST", "/v1/leases")
+            .anyToken("GET HEAD POST DELETE", "/v1/leases/{id}")
             // The answer has the keyspaces that the token is for.
             .anyToken("GET HEAD", "/v1/keyspaces")
             .admin("GET HEAD", "/v1/backup")

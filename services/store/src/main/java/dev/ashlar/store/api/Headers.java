@@ -18,6 +18,8 @@ public final class Headers {
     public static final CharSequence CONSISTENCY = HttpHeaders.createOptimized("Ashlar-Consistency");
     /** On the answer of a key with a time to live: what is left of it, in milliseconds. */
     public static final CharSequence EXPIRES_IN_MS = HttpHeaders.createOptimized("Ashlar-Expires-In-Ms");
+    /** On the response for a key with a lease: the ID of the lease. */
+    public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");
     /** On a page of a shard for another store: the time of the shard, in milliseconds, by which its keys expire. */
     public static final CharSequence SHARD_TIME_MS = HttpHeaders.createOptimized("Ashlar-Shard-Time-Ms");
     /** On a request: the store that forwarded it. Such a request is not forwarded again. */
@@ -33,7 +35,6 @@ public final class Headers {
     public static final CharSequence STALE = HttpHeaders.createOptimized("stale");
     public static final CharSequence JSON = HttpHeaders.createOptimized("application/json");
     public static final CharSequence NDJSON = HttpHeaders.createOptimized("application/x-ndjson");
-    public static final CharSequence PROBLEM_JSON = HttpHeaders.createOptimized("application/problem+json");
 
     private static final Set<String> LINES =
             Set.of("application/x-ndjson", "application/ndjson", "application/jsonl", "application/x-jsonlines");

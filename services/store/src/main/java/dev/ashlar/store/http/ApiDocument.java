@@ -51,6 +51,11 @@ public class ApiDocument implements OASFilter {
             plain.getOperations().forEach((method, operation) -> named.setOperation(method, inKeyspace(operation)));
             document.getPaths().addPathItem(KeyspacePath.in("{name}", path), named);
         }
+        Operation put = document.getPaths()
+                .getPathItem(KeyspacePath.in("{name}", "/v1/kv/{key}"))
+                .getPUT();
+        put.addParameter(OASFactory.createParameter().ref("lease"))
+                .responses(with(put.getResponses(), Map.of("404", "notFound")));
     }
 
     private static Operation inKeyspace(Operation plain) {

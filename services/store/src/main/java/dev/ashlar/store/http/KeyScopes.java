@@ -165,8 +165,11 @@ public class KeyScopes {
         if (isForwardedRead(request, path)) {
             return; // The store that the client called has counted it.
         }
-        boolean isShort =
-                AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
+        if (LeaseRoute.isRenewal(path.plain())) {
+            return; // Renewals have limits of their own, so that other requests cannot end a lease.
+        }
+        boolean isShort = path.plain().startsWith(LeaseRoute.PATH)
+                || AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
         Optional<Runnable> end = isShort ? load.tryHttpRequest(memory::latencyNanos) : load.tryHttpStream();
         memory.atEnd(end.orElseThrow(() -> overloaded(path.keyspace())));
     }

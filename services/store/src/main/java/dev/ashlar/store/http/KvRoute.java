@@ -51,7 +51,7 @@ import dev.ashlar.store.watch.KeyspaceWatches;
 public class KvRoute {
     private static final Logger LOG = Logger.getLogger(KvRoute.class);
     static final String PREFIX = "/v1/kv/";
-    private static final Set<String> PUT_PARAMETERS = Set.of("ttl");
+    private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease");
 
     private final Vertx vertx;
     private final KeyScopes scopes;
@@ -149,7 +149,7 @@ public class KvRoute {
                     ErrorCode.INVALID_ARGUMENT,
                     "with an Idempotency-Key a write takes one condition: If-Match with one ETag or *, or If-None-Match: *");
         } else if (request.method().equals(HttpMethod.PUT)) {
-            put(exchange, conditions.precondition());
+            put(exchange, scope, conditions.precondition());
         } else {
             delete(exchange, conditions.precondition());
         }
@@ -174,25 +174,26 @@ public class KvRoute {
         });
     }
 
-    private void put(PendingRequest exchange, Precondition precondition) {
+    private void put(PendingRequest exchange, KeyScope scope, Precondition precondition) {
         HttpServerRequest request = exchange.request();
-        long ttlMs = QueryString.parse(request.query(), PUT_PARAMETERS)
-                .durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
+        QueryString query = QueryString.parse(request.query(), PUT_PARAMETERS);
+        long ttlMs = query.durationMs("ttl", Limits.TTL_MS_MIN, Limits.TTL_MS_MAX, 0);
         String given = request.getHeader(HttpHeaders.CONTENT_TYPE);
         String contentType = given == null ? ContentTypes.DEFAULT : given;
         // Everything but the value is checked before the value is read.
         KvCommand.Put empty = new KvCommand.Put(exchange.key(), new byte[0], contentType, precondition, ttlMs);
         exchange.keyspace().check(empty, exchange.fence());
+        Optional<LeasedPut> leased = query.get("lease").map(id -> LeasedPut.of(request, scope, id));
         bodies.read(
                 request,
-                value ->
-                        writes.write(exchange, new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs)),
+                value -> writes.write(
+                        exchange, new KvCommand.Put(empty.key(), value, contentType, precondition, ttlMs), leased),
                 exchange::fail);
     }
 
     private void delete(PendingRequest exchange, Precondition precondition) {
         QueryString.parse(exchange.request().query(), Set.of());
-        writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition));
+        writes.write(exchange, new KvCommand.Delete(exchange.key(), precondition), Optional.empty());
     }
 
     /** The key in a path. Throws an {@link ApiException} when it is not valid. */

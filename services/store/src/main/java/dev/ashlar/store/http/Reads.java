@@ -281,6 +281,9 @@ public class Reads {
         if (item.expiresAtMs() != 0) {
             response.headers().set(Headers.EXPIRES_IN_MS, Long.toString(leftMs(item, replica)));
         }
+        if (item.lease() != 0) {
+            response.headers().set(Headers.LEASE, LeaseCalls.text(item.lease()));
+        }
         if (has) {
             exchange.end();
         } else {

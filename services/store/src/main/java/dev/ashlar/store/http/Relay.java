@@ -43,6 +43,7 @@ final class Relay {
         copy(from, to, Headers.SERVED_BY);
         copy(from, to, Headers.CONSISTENCY);
         copy(from, to, Headers.EXPIRES_IN_MS);
+        copy(from, to, Headers.LEASE);
         if (exchange.method().equals(HttpMethod.HEAD)) {
             copy(from, to, HttpHeaders.CONTENT_LENGTH);
             exchange.end();

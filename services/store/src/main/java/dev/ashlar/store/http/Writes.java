@@ -19,6 +19,7 @@ import dev.ashlar.store.forward.command.CommandProtocol;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.membership.Membership;
 
 /**
  * Puts and deletions of one key, once they are known to be valid. The {@link LeaderClient} takes the command to the log
@@ -28,18 +29,34 @@ import dev.ashlar.store.kv.command.Precondition;
 public class Writes {
     private final LeaderClient leader;
     private final CommandProtocol commands;
+    private final Membership membership;
+
+    /** What the attempts of one write share. */
+    private record Write(PendingRequest exchange, Optional<LeasedPut> leased, long beganNanos) {}
 
     @Inject
-    Writes(LeaderClient leader, CommandProtocol commands) {
+    Writes(LeaderClient leader, CommandProtocol commands, Membership membership) {
         this.leader = leader;
         this.commands = commands;
+        this.membership = membership;
     }
 
-    void write(PendingRequest exchange, KvCommand command) {
-        write(exchange, command, System.nanoTime());
+    /** @param leased present for a put that attaches its key to a lease */
+    void write(PendingRequest exchange, KvCommand command, Optional<LeasedPut> leased) {
+        attempt(new Write(exchange, leased, System.nanoTime()), command);
     }
 
-    private void write(PendingRequest exchange, KvCommand command, long beganNanos) {
+    private void attempt(Write write, KvCommand command) {
+        PendingRequest exchange = write.exchange();
+        if (write.leased().isPresent()) {
+            write.leased()
+                    .get()
+                    .send(
+                            (KvCommand.Put) command,
+                            result -> respond(write, command, new Result.Served<>(result, membership.name())),
+                            exchange::fail);
+            return;
+        }
         CommandCall call;
         try {
             call = new CommandCall(command, exchange.idempotencyKey(), exchange.fence(), exchange.keyspace());
@@ -47,13 +64,14 @@ public class Writes {
             exchange.fail(refused);
             return;
         }
-        exchange.send(leader, commands, call, served -> respond(exchange, command, beganNanos, served));
+        exchange.send(leader, commands, call, served -> respond(write, command, served));
     }
 
-    private void respond(PendingRequest exchange, KvCommand command, long beganNanos, Result.Served<KvResult> served) {
+    private void respond(Write write, KvCommand command, Result.Served<KvResult> served) {
+        PendingRequest exchange = write.exchange();
         switch (served.value()) {
             case KvResult.Rejected rejected -> exchange.fail(rejected.code(), rejected.detail());
-            case KvResult.PreconditionFailed failed -> preconditionFailed(exchange, command, beganNanos, failed);
+            case KvResult.PreconditionFailed failed -> preconditionFailed(write, command, failed);
             case KvResult.NotFound notFound ->
                 exchange.fail(ErrorCode.NOT_FOUND, "there is no such key, nothing was deleted");
             case KvResult.Written written -> {
@@ -85,16 +103,16 @@ public class Writes {
         return new IllegalStateException("a write of one key got the unexpected result " + result);
     }
 
-    private void preconditionFailed(
-            PendingRequest exchange, KvCommand command, long beganNanos, KvResult.PreconditionFailed failed) {
+    private void preconditionFailed(Write write, KvCommand command, KvResult.PreconditionFailed failed) {
+        PendingRequest exchange = write.exchange();
         if (exchange.isAnswered()) {
             return;
         }
         // The log checks one revision at a time; the client may have named several, or those that it does not want.
         Optional<Precondition> another = Conditions.of(exchange.request()).preconditionAt(failed.currentRevision());
         if (another.isPresent()) {
-            if (System.nanoTime() - beganNanos < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {
-                write(exchange, with(command, another.get()), beganNanos);
+            if (System.nanoTime() - write.beganNanos() < TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS)) {
+                attempt(write, with(command, another.get()));
             } else {
                 exchange.fail(
                         ErrorCode.TOO_MANY_REQUESTS,

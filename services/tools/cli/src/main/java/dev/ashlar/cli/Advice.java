@@ -75,6 +75,7 @@ final class Advice {
             case STALE -> "Allow more with --max-staleness, or read without --stale.";
             case INVALID_ARGUMENT,
                     NOT_FOUND,
+                    LEASE_NOT_FOUND,
                     METHOD_NOT_ALLOWED,
                     CROSS_SHARD,
                     CONFLICT,

@@ -32,7 +32,7 @@ public enum ExitCode {
     /** The exit code for an error of the API. */
     public static ExitCode of(ErrorCode code) {
         return switch (code) {
-            case NOT_FOUND -> NO;
+            case NOT_FOUND, LEASE_NOT_FOUND -> NO;
             case NO_LEADER, DRAINING, TIMEOUT -> UNREACHABLE;
             case INVALID_ARGUMENT,
                     UNAUTHENTICATED,

@@ -27,7 +27,8 @@ public enum ErrorCode {
     STALE(503, "The replica is more stale than permitted"),
     RESTORING(503, "A backup is being restored"),
     TIMEOUT(504, "The outcome of the write is unknown"),
-    KEYSPACE_FULL(507, "The keyspace has reached its quota");
+    KEYSPACE_FULL(507, "The keyspace has reached its quota"),
+    LEASE_NOT_FOUND(404, "There is no such lease");
 
     private final int status;
     private final String title;

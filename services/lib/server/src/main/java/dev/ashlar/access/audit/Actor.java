@@ -28,10 +28,7 @@ public record Actor(String token, String user, String address) {
 
     /** The sender of a request to the HTTP API. Hashes the token, so it is not for every request of a fast path. */
     public static Actor of(Access access, HttpServerRequest request) {
-        String header = Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION))
-                .filter(value -> value.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
-                .orElse(SCHEME);
-        Optional<Token> token = access.tokenOf(header.substring(SCHEME.length()).strip());
+        Optional<Token> token = access.tokenOf(bearerToken(request));
         return Optional.ofNullable(request.getHeader(HEADER))
                 .filter(relayed -> token.filter(Token::isPeer).isPresent())
                 .flatMap(Actor::parse)
@@ -41,6 +38,14 @@ public record Actor(String token, String user, String address) {
                         Optional.ofNullable(request.connection().remoteAddress())
                                 .map(SocketAddress::hostAddress)
                                 .orElse("")));
+    }
+
+    /** The text of a request's token; empty when it has none. */
+    public static String bearerToken(HttpServerRequest request) {
+        return Optional.ofNullable(request.getHeader(HttpHeaders.AUTHORIZATION))
+                .filter(value -> value.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
+                .map(value -> value.substring(SCHEME.length()).strip())
+                .orElse("");
     }
 
     /** The value of {@link #HEADER}. */

@@ -13,7 +13,7 @@ import java.util.Set;
 public record KeyspacePath(String keyspace, String plain) {
     public static final String PREFIX = "/v1/keyspaces/";
 
-    private static final Set<String> CALLS = Set.of("kv", "txn", "batch", "watch", "history", "locks");
+    private static final Set<String> CALLS = Set.of("kv", "txn", "batch", "watch", "history", "locks", "leases");
 
     /** Empty for any other path, and for null. */
     public static Optional<KeyspacePath> of(String path) {

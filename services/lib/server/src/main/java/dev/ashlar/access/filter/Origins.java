@@ -76,6 +76,7 @@ public final class Origins {
                         "Retry-After",
                         "Ashlar-Consistency",
                         "Ashlar-Expires-In-Ms",
+                        "Ashlar-Lease",
                         "Ashlar-Revision",
                         "Ashlar-Served-By",
                         "Ashlar-Shard"))

@@ -54,7 +54,7 @@ public record KeyspaceRef(int number, boolean hasToken) {
         if (hasTtl) {
             throw new ApiException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "a key in this keyspace cannot have a ttl. Nothing was changed; use a lease of etcd's API");
+                    "a key in this keyspace cannot have a ttl. Nothing was changed; put it with a lease");
         }
     }
 
@@ -63,7 +63,7 @@ public record KeyspaceRef(int number, boolean hasToken) {
         return new ApiException(
                 ErrorCode.INVALID_ARGUMENT,
                 "locks and fencing tokens of the HTTP API belong to no keyspace. Nothing was changed; leave the keyspace"
-                        + " out, or use a lock of etcd's API");
+                        + " out, or elect a holder by a create-only put with a lease");
     }
 
     /** Throws {@code forbidden} when only etcd's users may use the keyspace. */

@@ -9,6 +9,7 @@ package dev.ashlar.store.kv.row;
  * @param expiresAtMs shard time in milliseconds since 1970; 0 for never. An expired key stays until its expiry is
  *     applied
  * @param isLeased whether {@code expiresAtMs} is the end of a lease of etcd's API, and not of a ttl
+ * @param lease ID of the lease; 0 for none, and in the page of a list from another store
  */
 @SuppressWarnings("ArrayRecordComponent") // As in KvCommand.Put: the bytes go to the socket without a copy.
 public record Item(
@@ -18,7 +19,20 @@ public record Item(
         long revision,
         long createRevision,
         long expiresAtMs,
-        boolean isLeased) {
+        boolean isLeased,
+        long lease) {
+    /** An item without the ID of its lease. */
+    public Item(
+            String key,
+            byte[] value,
+            String contentType,
+            long revision,
+            long createRevision,
+            long expiresAtMs,
+            boolean isLeased) {
+        this(key, value, contentType, revision, createRevision, expiresAtMs, isLeased, 0);
+    }
+
     /** An item without a lease. */
     public Item(String key, byte[] value, String contentType, long revision, long createRevision, long expiresAtMs) {
         this(key, value, contentType, revision, createRevision, expiresAtMs, false);

@@ -44,6 +44,7 @@ public record StoredKey(
                 meta.revision(),
                 meta.createRevision(),
                 expiresAtMs,
-                lease != 0 && expiresAtMs != 0);
+                lease != 0 && expiresAtMs != 0,
+                lease);
     }
 }

@@ -45,14 +45,20 @@ record KeyspaceHttp(ServerProcess store, String keyspace, String token) {
                 .thenApply(response -> response.statusCode() + " " + response.body());
     }
 
+    /** A header that the response to a GET must have. */
+    String header(String path, String name) {
+        return get(path, BodyHandlers.discarding()).headers().firstValue(name).orElseThrow();
+    }
+
     Watch watch(String query) {
-        HttpResponse<Stream<String>> response = Awaitility.await("a watch")
+        return new Watch(get("/watch" + query, BodyHandlers.ofLines()).body());
+    }
+
+    private <T> HttpResponse<T> get(String path, HttpResponse.BodyHandler<T> body) {
+        return Awaitility.await("GET " + path)
                 .atMost(LocalCluster.WAIT_MAX)
                 .pollDelay(Duration.ZERO)
-                .until(
-                        () -> HTTP.send(request("GET", "/watch" + query, ""), BodyHandlers.ofLines()),
-                        begun -> begun.statusCode() != 503);
-        return new Watch(response.body());
+                .until(() -> HTTP.send(request("GET", path, ""), body), begun -> begun.statusCode() != 503);
     }
 
     private HttpRequest request(String method, String path, String body, String... headers) {

@@ -88,6 +88,77 @@ abstract class KeyspaceOverHttp {
         }
     }
 
+    private static String grant(KeyspaceHttp http, String ttl) {
+        String response = http.send("POST", "/leases", "{\"ttl\":\"" + ttl + "\"}");
+        assertThat(response).startsWith("201");
+        return response.replaceFirst("(?s).*\"id\":\"(\\w{16})\".*", "$1");
+    }
+
+    @Test
+    void eachApiRenewsAndRevokesTheLeasesOfTheOther() {
+        HostClient etcd = new HostClient("leased");
+        for (KeyspaceHttp http : create("leased", "")) {
+            String lease = grant(http, "10m");
+            String byNumber = "{\"ID\":" + Long.parseLong(lease, 16) + "}";
+            etcd.call(any(), "lease/grant", "{\"ID\":255,\"TTL\":600}");
+            assertThat(http.send("PUT", "/kv/a?lease=" + lease, "1")).startsWith("201");
+            assertThat(http.send("PUT", "/kv/b%22?lease=ff", "2")).startsWith("201");
+            etcd.call(any(), "kv/put", "{\"key\":\"/w==\",\"lease\":255}");
+
+            assertThat(etcd.call(any(), "lease/keepalive", byNumber)
+                            .at("/result/TTL")
+                            .asLong())
+                    .isEqualTo(600);
+            assertThat(http.send("POST", "/leases/ff/renew", ""))
+                    .isEqualTo("200 {\"id\":\"00000000000000ff\",\"ttl_ms\":600000}\n");
+            assertThat(http.send("GET", "/leases/ff?keys", "")).contains("\"keys\":[\"b\\\"\"],\"more\":true");
+            assertThat(http.header("/kv/a", "Ashlar-Lease")).isEqualTo(lease);
+
+            etcd.call(any(), "lease/revoke", byNumber);
+            assertThat(http.send("DELETE", "/leases/ff", "")).startsWith("204");
+
+            assertThat(etcd.call(any(), "kv/range", ALL).has("kvs")).isFalse();
+            assertThat(http.send("POST", "/leases/" + lease + "/renew", "")).contains("lease_not_found");
+        }
+    }
+
+    @Test
+    void aLeasedPutHasTheConditionsOfAnyPut() {
+        KeyspaceHttp http = create("elected", "").getLast();
+        String key = "/kv/leader?lease=" + grant(http, "10m");
+
+        assertThat(http.send("PUT", key, "a", "If-Match", "*"))
+                .startsWith("412")
+                .contains("no such key");
+        assertThat(http.send("PUT", key, "a", "If-None-Match", "*"))
+                .startsWith("201")
+                .contains("\"revision\":2");
+        assertThat(http.send("PUT", key, "b", "If-None-Match", "*")).contains("\"code\":\"exists\"", "revision 2");
+        assertThat(http.send("PUT", key, "b", "If-Match", "\"9\"")).contains("revision_mismatch");
+        assertThat(http.send("PUT", key, "b", "If-Match", "*")).startsWith("200");
+        assertThat(http.send("PUT", key, "c", "If-Match", "\"3\", \"9\"")).startsWith("200");
+        assertThat(http.send("PUT", key, "d", "Idempotency-Key", "1")).startsWith("400");
+
+        assertThat(http.send("GET", "/kv/leader", "")).isEqualTo("200 c");
+        assertThat(key).endsWith(http.header("/kv/leader", "Ashlar-Lease"));
+    }
+
+    @Test
+    void leasesCountForTheQuotaAndRenewalsNotForTheRate() {
+        create("renewed", "?quota_bytes=1000");
+        KeyspaceHttp http = new KeyspaceHttp(cluster().leaderOf("any"), "renewed");
+        String lease = grant(http, "10m");
+        assertThat(http.send("PUT", "/kv/a?lease=" + lease, "x".repeat(1_000))).startsWith("507");
+
+        create("renewed", "?requests_per_s=1");
+        cluster().await("the rate to refuse a grant", () -> http.send("POST", "/leases", "{}")
+                .startsWith("429"));
+
+        for (int i = 0; i < 10; i++) {
+            assertThat(http.send("POST", "/leases/" + lease + "/renew", "")).startsWith("200");
+        }
+    }
+
     @Test
     void defaultIsTheKeyTable() {
         KeyspaceHttp named = new KeyspaceHttp(any(), "default");
@@ -95,6 +166,8 @@ abstract class KeyspaceOverHttp {
         assertThat(named.send("PUT", "/kv/alias?ttl=1h", "1")).startsWith("201");
 
         assertThat(new KeyspaceHttp(any(), "").send("GET", "/v1/kv/alias", "")).isEqualTo("200 1");
+        assertThat(List.of(named.send("POST", "/leases", "{}"), named.send("PUT", "/kv/alias?lease=1", "2")))
+                .allMatch(response -> response.startsWith("400") && response.contains("ttl and /v1/locks"));
         assertThat(named.send("GET", "/history?key=alias", "")).contains(base64("1"));
     }
 
@@ -175,6 +248,11 @@ abstract class KeyspaceOverHttp {
                             http.send("GET", "/kv", ""),
                             http.send("GET", "/watch", ""),
                             http.send("PUT", "/kv/a", ""),
+                            http.send("POST", "/leases", "{}"),
+                            http.send("GET", "/leases/1", ""),
+                            http.send("POST", "/leases/1/renew", ""),
+                            http.send("DELETE", "/leases/1", ""),
+                            http.send("PUT", "/kv/a?lease=1", ""),
                             http.send("POST", "/compact", ""),
                             http.send("DELETE", "/kv?all=true", ""),
                             http.send("POST", "/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"a\"}]}")))

@@ -41,7 +41,8 @@ class KeyspaceTokensTest {
                 "admin:admin@team-a",
                 "writer:write@team-a",
                 "reader:read@team-a:shop/",
-                "app:write@team-a:app/");
+                "app:write@team-a:app/",
+                "stranger:admin@team-b");
         tokens = made.tokens();
         try (LocalCluster cluster =
                 LocalCluster.start("keyspace-tokens", new ClusterSize(1, 1, 1), made.withTokens())) {
@@ -100,6 +101,7 @@ class KeyspaceTokensTest {
             theTokenSelectsItsKeyspaceAtAnAddress(store);
             aCallerWithoutATokenLearnsNoKeyspace(store);
             leasesFollowTheRightsOnKeys(store);
+            leasesNeedTheSameRightsOverHttp(store);
             aWrongTokenShutsOutNoOtherClient(store);
         }
     }
@@ -204,6 +206,39 @@ class KeyspaceTokensTest {
         assertThat(message(store, "app", "team-a", "kv/put", ownKey)).isEqualTo(DENIED);
         assertThat(message(store, "app", "team-a", "lease/revoke", lease)).isEqualTo(DENIED);
         assertThat(message(store, "writer", "team-a", "lease/revoke", lease)).isEmpty();
+    }
+
+    private void leasesNeedTheSameRightsOverHttp(ServerProcess store) {
+        assertThat(message(store, "app", "team-a", "lease/grant", "{\"ID\":8,\"TTL\":600}"))
+                .isEmpty();
+        assertThat(message(store, "stranger", "team-a", "lease/keepalive", "{\"ID\":8}"))
+                .startsWith(DENIED);
+        assertThat(message(store, "stranger", "team-a", "lease/revoke", "{\"ID\":8}"))
+                .startsWith(DENIED);
+        for (String row : List.of(
+                "stranger POST   /leases            403",
+                "stranger GET    /leases/8          403",
+                "stranger POST   /leases/8/renew    403",
+                "stranger DELETE /leases/8          403",
+                "reader   POST   /leases            403",
+                "reader   POST   /leases/8/renew    403",
+                "reader   DELETE /leases/8          403",
+                "app      POST   /leases            201",
+                "app      PUT    /kv/app/8?lease=8  201",
+                "app      GET    /leases/8?keys     200",
+                "reader   GET    /leases/8          200",
+                "reader   GET    /leases/8?keys     403",
+                "writer   PUT    /kv/shop/8?lease=8 201",
+                "app      POST   /leases/8/renew    200",
+                "app      PUT    /kv/app/8?lease=8  403",
+                "app      DELETE /leases/8          403",
+                "writer   DELETE /leases/8          204")) {
+            String[] cells = row.split(" +", -1);
+            KeyspaceHttp http = new KeyspaceHttp(store, "team-a", tokens.get(cells[0]));
+            assertThat(http.send(cells[1], cells[2], cells[1].startsWith("P") ? "{}" : ""))
+                    .as(row)
+                    .startsWith(cells[3]);
+        }
     }
 
     private void aWrongTokenShutsOutNoOtherClient(ServerProcess store) throws IOException {

@@ -1,0 +1,91 @@
+package dev.ashlar.store.http;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.vertx.core.http.HttpServerRequest;
+
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.etcd.call.Method;
+import dev.ashlar.etcd.proto.Compare;
+import dev.ashlar.etcd.proto.PutRequest;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RangeResponse;
+import dev.ashlar.etcd.proto.RequestOp;
+import dev.ashlar.etcd.proto.TxnRequest;
+import dev.ashlar.etcd.proto.TxnResponse;
+import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.KvResult;
+import dev.ashlar.store.kv.command.Precondition;
+/**
+ * A put that attaches its key to a lease. The commands of the HTTP API have no field for a lease, so the put is a transaction of
+ * etcd's API, which has neither a content type nor an idempotency key.
+ */
+record LeasedPut(LeaseCalls calls, long lease) {
+    /** Throws an {@link ApiException} when the request cannot have this lease. */
+    static LeasedPut of(HttpServerRequest request, KeyScope scope, String id) {
+        LeaseCalls calls = new LeaseCalls(request, scope);
+        if (RouteSupport.idempotencyKey(request).isPresent()) {
+            throw new ApiException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "a put with a lease takes no Idempotency-Key. Nothing was changed; leave it out, and after an unknown"
+                            + " outcome read the key and its header Ashlar-Lease");
+        }
+        return new LeasedPut(calls, LeaseCalls.id(id));
+    }
+
+    void send(KvCommand.Put put, Consumer<KvResult> served, Consumer<ApiException> refused) {
+        calls.send(
+                Method.TXN,
+                transaction(put),
+                TxnResponse.parser(),
+                response -> served.accept(result(response)),
+                refused);
+    }
+
+    /** Both branches begin with a read of the key's revision, which the response needs. */
+    private TxnRequest transaction(KvCommand.Put put) {
+        ByteString key = ByteString.copyFromUtf8(put.key());
+        RangeRequest.Builder read = RangeRequest.newBuilder().setKey(key).setKeysOnly(true);
+        PutRequest.Builder write = PutRequest.newBuilder()
+                .setKey(key)
+                .setValue(UnsafeByteOperations.unsafeWrap(put.value()))
+                .setLease(lease);
+        return TxnRequest.newBuilder()
+                .addAllCompare(comparisons(key, put.precondition()))
+                .addSuccess(RequestOp.newBuilder().setRequestRange(read))
+                .addSuccess(RequestOp.newBuilder().setRequestPut(write))
+                .addFailure(RequestOp.newBuilder().setRequestRange(read))
+                .build();
+    }
+
+    private static List<Compare> comparisons(ByteString key, Precondition precondition) {
+        return switch (precondition) {
+            case Precondition.None _ -> List.of();
+            case Precondition.Absent _, Precondition.Restored _ -> revision(key, Compare.CompareResult.EQUAL, 0);
+            case Precondition.Exists _ -> revision(key, Compare.CompareResult.GREATER, 0);
+            case Precondition.AtRevision at -> revision(key, Compare.CompareResult.EQUAL, at.revision());
+        };
+    }
+
+    private static List<Compare> revision(ByteString key, Compare.CompareResult relation, long revision) {
+        return List.of(Compare.newBuilder()
+                .setKey(key)
+                .setTarget(Compare.CompareTarget.MOD)
+                .setResult(relation)
+                .setModRevision(revision)
+                .build());
+    }
+
+    private static KvResult result(TxnResponse response) {
+        RangeResponse before = response.getResponses(0).getResponseRange();
+        boolean existed = before.getKvsCount() > 0;
+        return response.getSucceeded()
+                ? new KvResult.Written(response.getHeader().getRevision(), !existed)
+                : new KvResult.PreconditionFailed(existed ? before.getKvs(0).getModRevision() : 0, existed);
+    }
+}
