@@ -247,7 +247,7 @@ paths:
     get:
       operationId: watch
       summary: Every put and delete from now on, or from a cursor, as server-sent events
-      description: 'The first event is open; then put and delete; a comment and an id every 10 s. The last event is resync when the history is compacted (code compacted) or the client is too slow (too_many_requests), and refused when its token is revoked.'
+      description: 'The first event is open; then put and delete; a comment and an id every 10 s. If the data of open has marks_complete, an event with complete leaves no transaction of its shard incomplete. The last event is resync when the history is compacted (code compacted) or the client is too slow (too_many_requests), and refused when its token is revoked.'
       tags: [watch]
       parameters:
         - {name: prefix, in: query, schema: {$ref: '#/components/schemas/Bound'}}
@@ -281,6 +281,7 @@ paths:
         - {name: deleted, in: query, description: 'With a prefix: deletions alone', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: shard, in: query, description: 'With a prefix: the shard', schema: {type: integer, minimum: 0, default: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
+        - {name: previous, in: query, description: Adds the value that each change replaced, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: to, in: query, description: 'The newest revision that is wanted', schema: {type: integer, format: int64, minimum: 0}}
       responses:
         '200':
@@ -1145,9 +1146,18 @@ components:
               event: {type: string, enum: [put, delete]}
               value: {$ref: '#/components/schemas/Base64'}
               content_type: {type: string}
+              previous: {$ref: '#/components/schemas/ReplacedValue'}
         more: {type: boolean, description: Whether older changes are remembered}
         since_ms: {type: integer, format: int64, description: Time of the oldest remembered change}
         shard: {type: integer}
+    ReplacedValue:
+      type: object
+      description: Absent if the change created the key, or a compaction has deleted the value
+      required: [revision, value, content_type]
+      properties:
+        revision: {type: integer, format: int64}
+        value: {$ref: '#/components/schemas/Base64'}
+        content_type: {type: string}
     Locks:
       type: object
       required: [items, more]

@@ -14,7 +14,8 @@ export async function deleteAll(prefix, status, done) {
     if (!found) tell(`No key begins with ${prefix}.`);
     else if (await question(`Delete ${keys}?`, [
       el('p', {}, 'This deletes every key that begins with'), el('p', { className: 'key' }, prefix),
-      el('p', {}, keyspace ? `in the keyspace ${keyspace}.` : 'The history of each key keeps its value for a while, at most an hour.'),
+      el('p', {}, keyspace ? `in the keyspace ${keyspace}. The dashboard cannot undo this.`
+        : 'This may be final. The history has the values for at most an hour, and a compaction or many writes end that sooner.'),
     ], [[false, 'Keep them'], [true, `Delete ${keys}`, 'danger']])) {
       status.textContent = 'deleting…';
       done(`Deleted ${count(await remove(prefix, found, status), 'key')}.`);

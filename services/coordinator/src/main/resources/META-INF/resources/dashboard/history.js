@@ -10,9 +10,9 @@ export function historyOf(key, edit) {
     place.replaceChildren(heading, el('p', { className: 'soft', role: 'status' }, 'reading…'));
     heading.focus();
     try {
-      const { items, more, since_ms: since } = await json(`/v1/history?${new URLSearchParams({ key })}`);
+      const { items, more, since_ms: since } = await changesOf(key);
       place.lastChild.replaceWith(
-        items.length ? table(['Time', 'Revision', 'Value', ''], items.map(change => row(change, edit))) : '',
+        items.length ? table(['Time', 'Revision', 'Value', ''], withReplaced(items).map(change => row(change, edit))) : '',
         el('p', { className: 'soft' }, more ? `These are the latest ${items.length} changes.`
           : since ? `Changes since ${new Date(since).toLocaleString()} are remembered.` : 'No change is remembered.'));
     } catch (refused) {
@@ -40,7 +40,7 @@ export function deletedKeys(prefix, wanted) {
       const rows = [...found].sort((one, other) => other[1] - one[1]).map(([key, at]) =>
         [el('a', { href: `#/key/${encodeURIComponent(key)}` }, key), new Date(at).toLocaleString()]);
       place.lastChild.replaceWith(rows.length ? table(['Key', 'Deleted'], rows) : el('p', {}, 'No deletion is remembered.'),
-        el('p', { className: 'soft' }, 'The history of a key has its earlier values, at most for an hour.'));
+        el('p', { className: 'soft' }, 'The history of a key shows which of its earlier values the cluster still has.'));
     } catch (refused) {
       place.lastChild.replaceWith(el('p', { className: 'failed' }, refused.message));
     }
@@ -48,11 +48,27 @@ export function deletedKeys(prefix, wanted) {
   return place;
 }
 
+async function changesOf(key) {
+  try {
+    return await json(`/v1/history?${new URLSearchParams({ key, previous: true })}`);
+  } catch (refused) {
+    if (refused.status !== 400) throw refused;
+    // A store of 0.4.0 does not know the parameter.
+    return json(`/v1/history?${new URLSearchParams({ key })}`);
+  }
+}
+
+/** The changes, followed by the value that the oldest of them replaced. The time of that put is not known. */
+function withReplaced(changes) {
+  const { previous } = changes.at(-1);
+  return previous ? [...changes, { ...previous, event: 'put' }] : changes;
+}
+
 function row(change, edit) {
   const put = change.event === 'put';
   const text = put ? textOf(bytesOf(change.value)) : null;
   return [
-    el('time', { title: new Date(change.at_ms).toISOString() }, new Date(change.at_ms).toLocaleString()),
+    change.at_ms ? el('time', { title: new Date(change.at_ms).toISOString() }, new Date(change.at_ms).toLocaleString()) : 'earlier',
     `${change.revision}`,
     put ? el('span', { className: 'preview' }, preview(change.value)) : 'deleted',
     text === null ? '' : button('Edit this', () => edit(text, change.content_type), { 'aria-label': `Edit the value of revision ${change.revision}` }),

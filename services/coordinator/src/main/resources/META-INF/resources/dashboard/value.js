@@ -195,7 +195,8 @@ async function write(key, mine, etag) {
 async function remove(key, seen, done) {
   let title = 'Delete this key?';
   let shown = [el('p', { className: 'key' }, key),
-    el('p', {}, keyspace ? `It is in the keyspace ${keyspace}.` : 'Its history keeps the value for a while, at most an hour.')];
+    el('p', {}, keyspace ? `It is in the keyspace ${keyspace}. The dashboard cannot undo this.`
+      : 'This may be final. The history has the value for at most an hour, and a compaction or many writes end that sooner.')];
   try {
     for (;;) {
       if (!await question(title, shown, [[false, 'Keep it'], [true, 'Delete it', 'danger']])) return;

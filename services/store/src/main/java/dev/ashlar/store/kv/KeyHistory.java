@@ -4,11 +4,19 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.history.HistoryRows;
+import dev.ashlar.store.kv.row.Item;
+import dev.ashlar.store.kv.row.StoredKey;
 
 /**
  * The latest changes of a key, or of several, as far as the history of their shard still has them.
@@ -20,10 +28,17 @@ import dev.ashlar.store.kv.history.HistoryRows;
 public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
     private static final int READ_BYTES_MAX = 1 << 20;
 
-    /** One change, with its time by the clock of the shard, in milliseconds since 1970. */
-    public record Change(long atMs, HistoryEvent event) {
+    /**
+     * One change.
+     *
+     * @param atMs by the clock of the shard, in milliseconds since 1970
+     * @param previous the item that the change replaced; see {@link #withPrevious}
+     */
+    public record Change(long atMs, HistoryEvent event, Optional<Item> previous) {
         private int bytes() {
-            return event.item().map(item -> item.value().length).orElse(0);
+            return Stream.concat(event.item().stream(), previous.stream())
+                    .mapToInt(item -> item.value().length)
+                    .sum();
         }
     }
 
@@ -65,11 +80,10 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
                 List<HistoryEvent> events = new ArrayList<>();
                 row.addTo(events, 0);
                 for (HistoryEvent event : events) {
-                    boolean changes = event.kind() == HistoryEvent.Kind.PUT || event.kind() == HistoryEvent.Kind.DELETE;
-                    if (!changes || event.revision() > to || !wanted.test(event)) {
+                    if (!event.changesKey() || event.revision() > to || !wanted.test(event)) {
                         continue;
                     }
-                    latest.addFirst(new Change(row.timeMs(), event));
+                    latest.addFirst(new Change(row.timeMs(), event, Optional.empty()));
                     bytes += latest.getFirst().bytes();
                     while (latest.size() > changesMax || (bytes > bytesMax && latest.size() > 1)) {
                         bytes -= latest.removeLast().bytes();
@@ -80,5 +94,39 @@ public record KeyHistory(long sinceMs, List<Change> changes, boolean more) {
             }
         }
         return new KeyHistory(sinceMs, List.copyOf(latest), more);
+    }
+
+    /**
+     * Adds the items that the changes replaced, as far as the key table still has them. Their own puts may have left the history
+     * long ago. Drops the oldest changes to stay within {@code bytesMax}.
+     */
+    public KeyHistory withPrevious(KvReader replica, long bytesMax) throws IOException {
+        Map<String, SortedSet<Long>> revisions = new HashMap<>();
+        for (Change change : changes) {
+            revisions
+                    .computeIfAbsent(change.event().key(), first -> new TreeSet<>())
+                    .add(change.event().revision());
+        }
+        try (KvView view = replica.view()) {
+            Map<Long, StoredKey> replaced = new HashMap<>();
+            for (Map.Entry<String, SortedSet<Long>> key : revisions.entrySet()) {
+                replaced.putAll(view.replacedBy(key.getKey(), key.getValue()));
+            }
+            List<Change> kept = new ArrayList<>();
+            long bytes = 0;
+            for (Change change : changes) {
+                HistoryEvent event = change.event();
+                StoredKey before = replaced.get(event.revision());
+                Change whole = before == null
+                        ? change
+                        : new Change(change.atMs(), event, Optional.of(before.item(event.key(), 0)));
+                bytes += whole.bytes();
+                if (bytes > bytesMax && !kept.isEmpty()) {
+                    break;
+                }
+                kept.add(whole);
+            }
+            return new KeyHistory(sinceMs, kept, more || kept.size() < changes.size());
+        }
     }
 }

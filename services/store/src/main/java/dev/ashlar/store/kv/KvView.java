@@ -3,12 +3,15 @@ package dev.ashlar.store.kv;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.LongConsumer;
 
 import com.google.protobuf.ByteString;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceList;
 import dev.ashlar.etcd.proto.SavedRow;
@@ -92,6 +95,12 @@ public final class KvView implements AutoCloseable {
             last = Optional.of(part.getLast().name());
         }
         return items;
+    }
+
+    /** See {@link TableSource#replacedBy}. Older data formats keep no replaced versions. */
+    Map<Long, StoredKey> replacedBy(String key, SortedSet<Long> changes) throws IOException {
+        Optional<KeyTableRow> table = ShardKeys.keyTable(rows);
+        return table.isEmpty() ? Map.of() : new TableSource(rows, table.get()).replacedBy(Keys.bytes(key), changes);
     }
 
     private static Optional<Item> item(StoredKey key) throws IOException {

@@ -317,7 +317,7 @@ final class CatchUp {
         part.readBytes += page.rowBytesAfter(part.position[shard]);
         for (HistoryEvent event : page.select(filter, part.position[shard], to)) {
             part.position[shard] = event.revision();
-            filter.encoding().event(part.out, shard, event, cursor.apply(part.position));
+            filter.encode(part.out, shard, event, cursor.apply(part.position));
         }
         part.position[shard] = to;
         part.advanced = true;

@@ -355,7 +355,7 @@ public class Feed {
             }
             cursor = cursor == null ? cursor(tailer.positions()) : cursor;
             int before = group.batch().length();
-            group.filter().encoding().event(group.batch(), shard, event, cursor);
+            group.filter().encode(group.batch(), shard, event, cursor);
             turnBytes += group.batch().length() - before;
         }
         switch (event.kind()) {

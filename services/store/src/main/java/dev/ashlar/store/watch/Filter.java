@@ -14,16 +14,20 @@ public record Filter(String text, boolean exact, int shard, Encoding encoding) {
      * identity.
      */
     public interface Encoding {
-        void event(StringBuilder out, int shard, HistoryEvent event, String cursor);
+        /** @param isComplete whether the watch gets no further event of the same revision of a keyspace, or log entry of a shard */
+        void event(StringBuilder out, int shard, HistoryEvent event, boolean isComplete, String cursor);
 
         /** Writes a heartbeat: there are no further events up to the cursor. */
         void progress(StringBuilder out, String cursor);
     }
 
     boolean wants(int ofShard, HistoryEvent event) {
-        return (shard < 0 || shard == ofShard)
-                && (event.kind() == HistoryEvent.Kind.PUT || event.kind() == HistoryEvent.Kind.DELETE)
-                && matches(event.key());
+        return (shard < 0 || shard == ofShard) && event.changesKey() && matches(event.key());
+    }
+
+    /** Encodes a wanted event of a shard's history. */
+    void encode(StringBuilder out, int ofShard, HistoryEvent event, String cursor) {
+        encoding.event(out, ofShard, event, exact ? event.isLastOfKey() : event.isLastBelow(text), cursor);
     }
 
     boolean matches(String key) {

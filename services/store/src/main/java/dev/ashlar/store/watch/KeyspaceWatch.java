@@ -38,6 +38,8 @@ import dev.ashlar.store.replica.Replicas;
  * <ol>
  *   <li>Its position, and so its cursor, is a revision and the number of a change in it: the next change to send.
  *   <li>It reads the next page when the client has received the last one, so a slow client holds one page.
+ *   <li>A revision that is larger than a page is read twice from the first wanted event on. The first pass finds the last wanted
+ *       event, which is marked as complete. So no event has to be held back in memory.
  *   <li>Keys that {@code /v1/kv} cannot name are left out.
  * </ol>
  *
@@ -77,6 +79,14 @@ final class KeyspaceWatch {
     private long ticks;
     private long revision;
     private int change;
+
+    /** The last revision that needed a first pass, and its last wanted change as far as that pass has come. */
+    private long largeRevision;
+
+    private int lastWanted;
+
+    /** The change at which the first pass continues; 0 when there is none in progress. */
+    private int lookahead;
 
     /** Whether a page is being read, or the client has not received the last one. */
     private boolean isBusy;
@@ -185,7 +195,7 @@ final class KeyspaceWatch {
     private void proceed() {
         if (!isClosed && !isBusy && revision <= backend.revision()) {
             isBusy = true;
-            backend.changes().read(loop, revision, change, false, read -> {
+            backend.changes().read(loop, revision, lookahead > 0 ? lookahead : change, false, read -> {
                 take(read);
                 text.resize(0);
             });
@@ -216,6 +226,10 @@ final class KeyspaceWatch {
         for (int i = selected.nextSetBit(0); i >= 0; i = selected.nextSetBit(i + 1)) {
             selected.set(i, hasName(events.get(i).getKv().getKey()));
         }
+        if (lookahead > 0 || (changes.isPartial() && !selected.isEmpty() && largeRevision != changes.to() + 1)) {
+            lookAhead(page, selected);
+            return;
+        }
         if (!selected.isEmpty() && page.batch(selected, false, true).isEmpty()) {
             signal(); // Other watches have used up the memory of this page.
             return;
@@ -233,7 +247,11 @@ final class KeyspaceWatch {
                     i + 1 < events.size() ? events.get(i + 1).getKv().getModRevision() != own : !changes.isPartial();
             change = endsRevision ? 0 : page.changeOf(i) + 1;
             revision = endsRevision ? own + 1 : own;
-            filter.encoding().event(out, Replicas.KEYSPACES, event(events.get(i)), cursor());
+            int next = selected.nextSetBit(i + 1);
+            boolean isComplete = changes.isPartial()
+                    ? page.changeOf(i) == lastWanted
+                    : next < 0 || events.get(next).getKv().getModRevision() != own;
+            filter.encoding().event(out, Replicas.KEYSPACES, event(events.get(i)), isComplete, cursor());
         }
         revision = changes.to() + 1;
         change = changes.nextChange();
@@ -246,6 +264,22 @@ final class KeyspaceWatch {
             isBusy = false;
             signal();
         });
+    }
+
+    /** Takes a page of the first pass over a large revision. The last such page may have later revisions too. */
+    private void lookAhead(Page page, BitSet selected) {
+        Changes changes = page.changes();
+        if (lookahead == 0) {
+            largeRevision = changes.to() + 1;
+            revision = largeRevision;
+            change = page.changeOf(0);
+        }
+        selected.stream()
+                .filter(i -> changes.events().get(i).getKv().getModRevision() == largeRevision)
+                .max()
+                .ifPresent(last -> lastWanted = page.changeOf(last));
+        lookahead = changes.to() < largeRevision ? changes.nextChange() : 0;
+        signal();
     }
 
     /** Without room the page is dropped, and read again when there is room. */

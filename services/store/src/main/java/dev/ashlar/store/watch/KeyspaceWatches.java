@@ -26,7 +26,7 @@ public class KeyspaceWatches {
         INSTANCE;
 
         @Override
-        public void event(StringBuilder out, int shard, HistoryEvent event, String cursor) {
+        public void event(StringBuilder out, int shard, HistoryEvent event, boolean isComplete, String cursor) {
             out.append('!');
         }
 

@@ -24,6 +24,9 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 public class RowSource {
+    /** Header by which a store says that it can read {@link HistoryRows.Row#laterKeys}. Release 0.4.0 ignores it. */
+    public static final String LATER_KEYS = "Ashlar-Later-Keys";
+
     /** Staleness up to which the local replica is used, in milliseconds. */
     private static final long STALENESS_MS_MAX = 5_000;
 
@@ -77,7 +80,7 @@ public class RowSource {
                 address,
                 HttpMethod.GET,
                 path(shard) + "?after=" + after + "&bytes=" + bytesMax,
-                MultiMap.caseInsensitiveMultiMap(),
+                MultiMap.caseInsensitiveMultiMap().set(LATER_KEYS, "true"),
                 null,
                 result -> onResponse(result, rows)));
         return rows;

@@ -6,6 +6,9 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.etcd.proto.Cleaning;
+import dev.ashlar.etcd.proto.CompactionRequest;
+import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.store.kv.command.KvCommand;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -71,5 +74,52 @@ class KeyHistoryTest {
                     .hasSize(15)
                     .endsWith("71=v");
         }
+    }
+
+    /** Regression: the value of a key that was older than the history could not be recovered after its deletion. */
+    @Test
+    void hasReplacedValuesWhosePutsHaveLeftTheHistory() throws IOException {
+        try (KvFixture kv = new KvFixture(6, 3_600_000)) {
+            kv.apply(KvFixture.put("deleted", "old"), KvFixture.put("replaced", "older"));
+            for (int i = 0; i < 100; i++) {
+                kv.apply(KvFixture.put("other", "v"));
+            }
+
+            kv.apply(KvFixture.delete("deleted"), KvFixture.put("replaced", "new"));
+            assertThat(previous(kv, "deleted", 99)).containsExactly("1=old");
+
+            kv.apply(KvFixture.put("deleted", "again"), KvFixture.put("replaced", "newer"));
+            assertThat(previous(kv, "deleted", 99)).containsExactly("none", "1=old");
+            assertThat(previous(kv, "replaced", 99)).containsExactly("104=new", "2=older");
+            assertThat(previous(kv, "replaced", 1)).containsExactly("104=new");
+        }
+    }
+
+    @Test
+    void aCompactionEndsAReplacedValueButNotTheChange() throws IOException {
+        try (KvFixture kv = new KvFixture(6, 3_600_000)) {
+            kv.apply(KvFixture.put("k", "old"));
+            for (int i = 0; i < 100; i++) {
+                kv.apply(KvFixture.put("other", "v"));
+            }
+            kv.apply(KvFixture.put("k", "new"), KvFixture.delete("k"));
+
+            kv.etcd(KeyspaceCommand.newBuilder()
+                    .setCompaction(CompactionRequest.newBuilder().setRevision(kv.etcdRevision())));
+            kv.etcd(KeyspaceCommand.newBuilder().setCleaning(Cleaning.getDefaultInstance()));
+
+            assertThat(previous(kv, "k", 99)).containsExactly("102=new", "none");
+        }
+    }
+
+    private static List<String> previous(KvFixture kv, String key, long bytesMax) throws IOException {
+        return KeyHistory.read(kv.shard.reader(), key, Long.MAX_VALUE, 9, 99)
+                .withPrevious(kv.shard.reader(), bytesMax)
+                .changes()
+                .stream()
+                .map(change -> change.previous()
+                        .map(item -> item.revision() + "=" + new String(item.value(), StandardCharsets.UTF_8))
+                        .orElse("none"))
+                .toList();
     }
 }

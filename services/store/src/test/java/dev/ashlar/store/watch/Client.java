@@ -14,7 +14,7 @@ final class Client implements Sink {
     /** Encoding of an event as the first letter of its key and the plain value. */
     static final Filter.Encoding PLAIN = new Filter.Encoding() {
         @Override
-        public void event(StringBuilder out, int shard, HistoryEvent event, String cursor) {
+        public void event(StringBuilder out, int shard, HistoryEvent event, boolean isComplete, String cursor) {
             out.append(event.key()).append('@').append(event.revision()).append('\n');
             event.item().ifPresent(item -> out.repeat(' ', item.value().length));
         }
@@ -26,7 +26,7 @@ final class Client implements Sink {
     /** Encoding of an event as its key, shard, revision and cursor. */
     static final Filter.Encoding WITH_CURSORS = new Filter.Encoding() {
         @Override
-        public void event(StringBuilder out, int shard, HistoryEvent event, String cursor) {
+        public void event(StringBuilder out, int shard, HistoryEvent event, boolean isComplete, String cursor) {
             out.append(String.join("@", event.key(), "" + shard, "" + event.revision(), cursor))
                     .append('\n');
         }

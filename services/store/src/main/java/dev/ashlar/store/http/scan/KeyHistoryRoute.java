@@ -58,8 +58,8 @@ public class KeyHistoryRoute {
                     ErrorCode.INVALID_ARGUMENT,
                     "the HTTP API has no history of this keyspace. Read earlier values with `etcdctl get --rev`");
         }
-        QueryString query =
-                QueryString.parse(request.query(), Set.of("key", "prefix", "deleted", "shard", "limit", "to"));
+        QueryString query = QueryString.parse(
+                request.query(), Set.of("key", "prefix", "deleted", "shard", "limit", "to", "previous"));
         boolean one = !query.has("prefix");
         if (query.has("key") == query.has("prefix") || (one && (query.has("deleted") || query.has("shard")))) {
             throw new ApiException(
@@ -70,6 +70,7 @@ public class KeyHistoryRoute {
             Keys.check(name);
         }
         boolean deleted = query.flag("deleted");
+        boolean previous = query.flag("previous");
         Predicate<HistoryEvent> wanted = event -> one
                 ? event.key().equals(name)
                 : event.key().startsWith(name) && !(deleted && event.kind() != HistoryEvent.Kind.DELETE);
@@ -85,6 +86,9 @@ public class KeyHistoryRoute {
             return threads.run(() -> {
                         try {
                             KeyHistory history = KeyHistory.read(replica.kv(), wanted, to, changesMax, VALUE_BYTES_MAX);
+                            if (previous) {
+                                history = history.withPrevious(replica.kv(), VALUE_BYTES_MAX);
+                            }
                             return one
                                     ? ScanJson.history(name, history, shard)
                                     : ScanJson.changes(name, history, shard, shards);

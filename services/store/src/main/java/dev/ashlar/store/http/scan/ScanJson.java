@@ -90,13 +90,12 @@ final class ScanJson {
             change.event()
                     .item()
                     .ifPresentOrElse(
-                            item -> {
-                                out.append(",\"event\":\"put\",\"value\":\"")
-                                        .append(Base64.getEncoder().encodeToString(item.value()))
-                                        .append("\",\"content_type\":");
-                                JsonText.quote(out, item.contentType());
-                            },
+                            item -> value(out.append(",\"event\":\"put\""), item),
                             () -> out.append(",\"event\":\"delete\""));
+            change.previous().ifPresent(item -> {
+                value(out.append(",\"previous\":{\"revision\":").append(item.revision()), item);
+                out.append('}');
+            });
             out.append('}');
         }
         return out.append("],\"more\":")
@@ -105,5 +104,12 @@ final class ScanJson {
                 .append(history.sinceMs())
                 .append(",\"shard\":")
                 .append(shard);
+    }
+
+    private static void value(StringBuilder out, Item item) {
+        out.append(",\"value\":\"")
+                .append(Base64.getEncoder().encodeToString(item.value()))
+                .append("\",\"content_type\":");
+        JsonText.quote(out, item.contentType());
     }
 }

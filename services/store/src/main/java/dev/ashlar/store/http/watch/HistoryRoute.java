@@ -23,6 +23,7 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
+import dev.ashlar.store.watch.RowSource;
 
 /**
  * {@code GET /internal/v1/shards/{id}/history?after=}: the history of a shard for a store that has no replica of it.
@@ -71,7 +72,8 @@ public class HistoryRoute {
     }
 
     private void send(HttpServerRequest request, Replica replica, long after, int bytes, Reservation memory) {
-        vertx.executeBlocking(() -> replica.kv().history(after, bytes).encode(), false)
+        boolean withLaterKeys = request.headers().contains(RowSource.LATER_KEYS);
+        vertx.executeBlocking(() -> replica.kv().history(after, bytes).encode(withLaterKeys), false)
                 .onComplete(read -> {
                     if (read.succeeded() && !request.response().closed()) {
                         request.response().end(Buffer.buffer(read.result()));

@@ -23,7 +23,7 @@ enum SseText implements Filter.Encoding {
     }
 
     @Override
-    public void event(StringBuilder out, int shard, HistoryEvent event, String cursor) {
+    public void event(StringBuilder out, int shard, HistoryEvent event, boolean isComplete, String cursor) {
         out.append("id: ").append(cursor).append("\nevent: ");
         out.append(event.item().isPresent() ? "put" : "delete").append("\ndata: {\"key\":");
         JsonText.quote(out, event.key());
@@ -44,7 +44,7 @@ enum SseText implements Filter.Encoding {
                 JsonText.quote(out, item.contentType());
             }
         });
-        out.append("}\n\n");
+        out.append(isComplete ? ",\"complete\":true}\n\n" : "}\n\n");
     }
 
     @Override
@@ -52,9 +52,10 @@ enum SseText implements Filter.Encoding {
         out.append(": heartbeat\nid: ").append(cursor).append("\n\n");
     }
 
-    /** The first event: where the watch begins. */
+    /** The first event: where the watch begins, and that events have the field {@code complete}, which 0.4.0 lacks. */
     static String open(String cursor) {
-        return "retry: 1000\nid: " + cursor + "\nevent: open\ndata: {\"cursor\":\"" + cursor + "\"}\n\n";
+        return "retry: 1000\nid: " + cursor + "\nevent: open\ndata: {\"cursor\":\"" + cursor
+                + "\",\"marks_complete\":true}\n\n";
     }
 
     /** The last event when the history has been forgotten, or the client is too slow. */

@@ -5,6 +5,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 import org.rocksdb.RocksIterator;
 
@@ -61,7 +65,7 @@ public final class History {
     private static final int CHUNK_BYTES = 32 << 10;
 
     /** Size above which readers get a row in parts. The row of a range deletion has up to 49 MiB. */
-    private static final int PART_BYTES = 4 << 20;
+    static final int PART_BYTES = 4 << 20;
 
     /** RocksDB cannot read from the middle of a row, so readers of large rows take turns. */
     private static final Object LARGE_READ = new Object();
@@ -312,7 +316,7 @@ public final class History {
         }
         ValueReference.Reader values = new ValueReference.Reader(iterator);
         for (StoredRow row : stored) {
-            rows.add(row.withValues(values));
+            rows.add(row.withValues(values, List.of()));
         }
         return new HistoryRows(rows, counters.revision, false);
     }
@@ -328,25 +332,39 @@ public final class History {
                 throw new IOException("the history has no row for revision " + (after + 1));
             }
             for (long revision = whole.first(); revision <= after; revision++) {
-                skipEvent(events);
+                skipEvent(events, Optional.empty());
             }
             int from = events.position();
             long count = 0;
             long bytes = 0;
+            NavigableSet<String> keys = new TreeSet<>();
             for (; after + 1 + count < end && bytes < PART_BYTES; count++) {
-                bytes += skipEvent(events);
+                bytes += skipEvent(events, Optional.of(keys::add));
+            }
+            int to = events.position();
+            LaterKeys later = new LaterKeys(keys);
+            for (long revision = after + 1 + count; revision < end; revision++) {
+                skipEvent(events, Optional.of(later::add));
             }
             RowMeta part = Rows.good(events, new RowMeta(after + 1, count, HEADER_BYTES + bytes, whole.timeMs()));
-            return new StoredRow(part, new ByteReader(value, from, events.position()))
-                    .withValues(new ValueReference.Reader(iterator));
+            return new StoredRow(part, new ByteReader(value, from, to))
+                    .withValues(new ValueReference.Reader(iterator), later.nearest());
         }
     }
 
-    /** Passes over an event, and returns its size with the value that it refers to. */
-    private static long skipEvent(ByteReader events) throws IOException {
+    /**
+     * Passes over an event, and returns its size with the value that it refers to.
+     *
+     * @param keys gets the key of a put or a deletion
+     */
+    private static long skipEvent(ByteReader events, Optional<Consumer<String>> keys) throws IOException {
         int from = events.position();
         int kind = events.one();
-        events.skipBlock();
+        if (keys.isPresent() && (kind == REFERENCE || kind <= HistoryEvent.Kind.DELETE.ordinal())) {
+            keys.get().accept(events.text(Limits.KEY_BYTES_MAX));
+        } else {
+            events.skipBlock();
+        }
         long referred = kind == REFERENCE ? ValueReference.read(events).valueBytes() : 0;
         if (kind == HistoryEvent.Kind.PUT.ordinal()) {
             events.skipBlock();
@@ -357,7 +375,7 @@ public final class History {
     /** Row whose events are still to be read. */
     private record StoredRow(RowMeta meta, ByteReader events) {
         /** The row as readers and other stores get it: each put with its whole item. */
-        HistoryRows.Row withValues(ValueReference.Reader values) throws IOException {
+        HistoryRows.Row withValues(ValueReference.Reader values, List<String> laterKeys) throws IOException {
             ByteWriter out = new ByteWriter((int) meta.bytes());
             out.varint(meta.timeMs());
             out.varint(meta.count());
@@ -374,7 +392,7 @@ public final class History {
                     out.block(events.block(Integer.MAX_VALUE));
                 }
             }
-            return Rows.good(events, new HistoryRows.Row(meta.first(), out.toBytes()));
+            return Rows.good(events, new HistoryRows.Row(meta.first(), out.toBytes(), Optional.of(laterKeys)));
         }
     }
 }

@@ -9,8 +9,33 @@ import dev.ashlar.store.kv.row.Item;
  *
  * @param key key of the item, or name of the lock
  * @param item the item that was written; empty for every other kind
+ * @param sharedChars length of the longest prefix that the key shares with a later put or deletion of the same log entry:
+ *     {@link #NO_LATER_KEY} without one, and {@link #SAME_KEY} when the key itself changes again, or may
  */
-public record HistoryEvent(long revision, Kind kind, String key, Optional<Item> item) {
+public record HistoryEvent(long revision, Kind kind, String key, Optional<Item> item, int sharedChars) {
+    static final int NO_LATER_KEY = -1;
+    static final int SAME_KEY = Integer.MAX_VALUE;
+
+    /** An event of which it is not known what follows it. */
+    public HistoryEvent(long revision, Kind kind, String key, Optional<Item> item) {
+        this(revision, kind, key, item, SAME_KEY);
+    }
+
+    /** Whether this is a put or a deletion. */
+    public boolean changesKey() {
+        return kind == Kind.PUT || kind == Kind.DELETE;
+    }
+
+    /** Whether the log entry has no later change of the key. */
+    public boolean isLastOfKey() {
+        return sharedChars != SAME_KEY;
+    }
+
+    /** Whether the log entry has no later change below a prefix of the key. */
+    public boolean isLastBelow(String prefix) {
+        return sharedChars < prefix.length();
+    }
+
     /** Kind of a mutation. Rows store the ordinal, so the order is part of the data format. */
     public enum Kind {
         PUT,

@@ -17,9 +17,14 @@ import dev.ashlar.store.kv.row.Rows;
  * @param compacted whether the requested events are no longer in the history; there are no rows then
  */
 public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
-    /** Row whose first event has the revision {@code first}. */
+    /**
+     * Row whose first event has the revision {@code first}.
+     *
+     * @param laterKeys for a part of a large row, the {@linkplain LaterKeys#nearest nearest keys} of the later parts; no keys
+     *     when the row ends its log entry. Empty when a store of 0.4.0 has sent a row that may be a part
+     */
     @SuppressWarnings("ArrayRecordComponent") // The bytes come from the database, and nobody changes them.
-    public record Row(long first, byte[] bytes) {
+    public record Row(long first, byte[] bytes, Optional<List<String>> laterKeys) {
         /** Revision of the row's last event. */
         public long last() throws IOException {
             ByteReader in = new ByteReader(bytes, 0, bytes.length);
@@ -50,13 +55,24 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         }
     }
 
+    /** Values of the first byte of the encoded form. Release 0.4.0 knows the first two. */
+    private static final int PLAIN = 0;
+
+    private static final int COMPACTED = 1;
+    private static final int WITH_LATER_KEYS = 2;
+
+    /** Upper bound for the bytes by which a stored event is larger than the one that readers get. */
+    private static final int REFERENCE_BYTES = 32;
+
     private static final HistoryEvent.Kind[] KINDS = HistoryEvent.Kind.values();
 
     /** Returns the events after a revision: one for each revision, without a gap. */
     public List<HistoryEvent> after(long revision) throws IOException {
         List<HistoryEvent> events = new ArrayList<>();
         for (Row row : rows) {
+            int from = events.size();
             row.addTo(events, revision);
+            row.laterKeys().ifPresent(later -> LaterKeys.annotate(events.subList(from, events.size()), later));
         }
         return events;
     }
@@ -74,15 +90,24 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
         return new HistoryEvent(revision, KINDS[kind], key, Optional.of(Rows.item(key, row)));
     }
 
-    /** Encodes the rows for another store. */
-    public byte[] encode() {
+    /**
+     * Encodes the rows of the local replica for another store.
+     *
+     * @param withLaterKeys whether that store can read {@link Row#laterKeys}
+     */
+    public byte[] encode(boolean withLaterKeys) {
         ByteWriter out = new ByteWriter(
                 32 + rows.stream().mapToInt(row -> row.bytes().length + 16).sum());
-        out.one(compacted ? 1 : 0);
+        out.one(compacted ? COMPACTED : withLaterKeys ? WITH_LATER_KEYS : PLAIN);
         out.varint(revision);
         for (Row row : rows) {
             out.varint(row.first());
             out.block(row.bytes());
+            if (withLaterKeys) {
+                List<String> later = row.laterKeys().orElseThrow();
+                out.varint(later.size());
+                later.forEach(out::text);
+            }
         }
         return out.toBytes();
     }
@@ -90,12 +115,34 @@ public record HistoryRows(List<Row> rows, long revision, boolean compacted) {
     /** Decodes what {@link #encode} returned; empty when the bytes are not valid. */
     public static Optional<HistoryRows> decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes, 0, bytes.length);
-        boolean compacted = in.one() == 1;
+        int form = in.one();
         long revision = in.varint();
         List<Row> rows = new ArrayList<>();
         while (!in.bad() && !in.finished()) {
-            rows.add(new Row(in.varint(), in.block(bytes.length)));
+            long first = in.varint();
+            byte[] row = in.block(bytes.length);
+            rows.add(new Row(
+                    first,
+                    row,
+                    form == WITH_LATER_KEYS ? Optional.of(keys(in)) : inferLaterKeys(first, row, revision)));
         }
-        return in.bad() ? Optional.empty() : Optional.of(new HistoryRows(rows, revision, compacted));
+        return in.bad() ? Optional.empty() : Optional.of(new HistoryRows(rows, revision, form == COMPACTED));
+    }
+
+    private static List<String> keys(ByteReader in) {
+        List<String> keys = new ArrayList<>();
+        for (long left = in.varint(); left > 0 && !in.bad(); left--) {
+            keys.add(in.text(Limits.KEY_BYTES_MAX));
+        }
+        return keys;
+    }
+
+    /** A row surely ends its log entry if it is the newest one, or smaller than a full part. */
+    private static Optional<List<String>> inferLaterKeys(long first, byte[] row, long revision) {
+        ByteReader in = new ByteReader(row, 0, row.length);
+        in.varint();
+        long count = in.varint();
+        boolean endsEntry = first + count > revision || row.length + count * REFERENCE_BYTES < History.PART_BYTES;
+        return endsEntry ? Optional.of(List.of()) : Optional.empty();
     }
 }

@@ -1,7 +1,10 @@
 package dev.ashlar.store.kv.row;
 
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -82,6 +85,29 @@ public final class TableSource implements KeySource {
         } else {
             table.scan(low, high, keys);
         }
+    }
+
+    /**
+     * The versions of a key that some of its changes replaced, by the ETags of those changes. A change has no entry if it created
+     * the key, or if a compaction has deleted the version. Reads the key's versions back to the oldest of the changes.
+     */
+    public Map<Long, StoredKey> replacedBy(byte[] name, SortedSet<Long> changes) throws IOException {
+        ByteString key = UnsafeByteOperations.unsafeWrap(name);
+        Optional<byte[]> newest = table.get(rows.newest(key));
+        KeyVersion[] successor = {newest.isPresent() ? Versions.version(newest.get()) : KeyVersion.getDefaultInstance()
+        };
+        Map<Long, StoredKey> replaced = new HashMap<>();
+        table.scanBackward(rows.older(key, 0, 0), rows.older(key, Long.MAX_VALUE, 0), (row, value) -> {
+            KeyVersion version = Versions.version(value);
+            // A compaction may have deleted a version between the two.
+            boolean isAdjacent = version.getReplacedAt() == successor[0].getModRevision();
+            if (isAdjacent && !version.getDeleted() && changes.contains(successor[0].getSequence())) {
+                replaced.put(successor[0].getSequence(), stored(name, version));
+            }
+            successor[0] = version;
+            return version.getSequence() >= changes.first();
+        });
+        return replaced;
     }
 
     /** While a backup is being restored, {@code /v1/kv} sees only the keys that it has written. */

@@ -72,6 +72,12 @@ final class ApiRows {
             step("DELETE", "/v1/kv/T/a", "", "412 revision_mismatch", "", "If-Match", "\"999999999\""),
             step("DELETE", "/v1/kv/T/a", "", "204", ""),
             step("DELETE", "/v1/kv/T/a", "", "404 not_found", ""),
+            step(
+                    "GET",
+                    "/v1/history?key=T/a&limit=1&previous",
+                    "",
+                    "200",
+                    "\"value\":\"Mw==\",\"content_type\":\"text/plain\"}}]"),
             step("DELETE", "/v1/kv?prefix=T/", "", "200", "\"deleted\":3"),
             step("DELETE", "/v1/kv?prefix=", "", "400 invalid_argument", "all"),
             step("DELETE", "/v1/kv?all=", "", "400 invalid_argument", "all"),

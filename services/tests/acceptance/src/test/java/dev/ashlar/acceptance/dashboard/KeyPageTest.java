@@ -45,7 +45,7 @@ class KeyPageTest extends Dashboard {
         assertThat(stored("shop/db/url")).isEqualTo("postgres://db2");
 
         browser.click("Delete…");
-        browser.awaitText("Its history keeps the value for a while");
+        browser.awaitText("This may be final.");
         browser.press("Escape", ESCAPE);
         browser.awaitTrue("!document.getElementById('question').open");
         assertThat(stored("shop/db/url")).as("after Esc").isEqualTo("postgres://db2");
@@ -113,6 +113,20 @@ class KeyPageTest extends Dashboard {
         browser.click("Save");
         browser.awaitText("Saved.");
         assertThat(stored("past/a")).isEqualTo("second");
+    }
+
+    @Test
+    void theHistoryEndsWithTheValueThatItsOldestChangeReplaced() throws Exception {
+        put("past/long", "original");
+        for (int i = 0; i < 20; i++) {
+            put("past/long", "later");
+        }
+
+        browser.load(page + "#/key/past%2Flong");
+        browser.click("History");
+        browser.awaitText("These are the latest 20 changes.");
+
+        assertThat(texts("#history td[data-label='Value']")).hasSize(21).endsWith("original");
     }
 
     @Test

@@ -176,7 +176,7 @@ abstract class KeyspaceOverHttp {
         List<KeyspaceHttp> stores = create("watched", "");
         List<Event> all;
         try (Watch watch = stores.getLast().watch("?prefix=many/")) {
-            assertThat(watch.next(1).getFirst().text()).startsWith("open");
+            assertThat(watch.next(1).getFirst().text()).startsWith("open").contains("\"marks_complete\":true");
             stores.getFirst().send("PUT", "/kv/other", "");
             assertThat(stores.getFirst().send("POST", "/txn", "{\"then\":" + puts(128, "x".repeat(8_100)) + "}"))
                     .startsWith("200");
@@ -185,7 +185,9 @@ abstract class KeyspaceOverHttp {
         }
         assertThat(all.getFirst().text())
                 .startsWith("put {\"key\":\"many/000\",\"revision\":3,\"shard\":0,\"created\":true");
-        assertThat(all.getLast().text()).isEqualTo("delete {\"key\":\"many/000\",\"revision\":4,\"shard\":0}");
+        assertThat(all.getLast().text())
+                .isEqualTo("delete {\"key\":\"many/000\",\"revision\":4,\"shard\":0,\"complete\":true}");
+        assertThat(complete(all)).containsExactly(127, 128);
         assertThat(all).extracting(Event::text).doesNotHaveDuplicates();
 
         for (KeyspaceHttp http : stores) {
@@ -196,11 +198,44 @@ abstract class KeyspaceOverHttp {
                 }
             }
         }
+        for (KeyspaceHttp http : stores) {
+            // The last of these keys is in an earlier page than the end of its revision.
+            try (Watch watch =
+                    http.watch("?prefix=many/00&from=" + all.getFirst().cursor())) {
+                assertThat(complete(watch.next(11))).containsExactly(9, 10);
+            }
+        }
         String from = "/watch?from=" + all.getFirst().cursor();
         assertThat(new KeyspaceHttp(any(), "default").send("GET", from, "")).startsWith("410");
         new HostClient("watched").call(any(), "kv/compaction", "{\"revision\":4}");
         assertThat(stores)
                 .allSatisfy(http -> assertThat(http.send("GET", from, "")).startsWith("410"));
+    }
+
+    /** Positions of the events that end a transaction. */
+    private static List<Integer> complete(List<Event> events) {
+        return IntStream.range(0, events.size())
+                .filter(i -> events.get(i).text().contains("\"complete\":true"))
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void theLastDeliveredEventOfATransactionIsComplete() {
+        create("marked", "");
+        for (String keyspace : List.of("marked", "default")) {
+            for (ServerProcess store : cluster().stores()) {
+                KeyspaceHttp http = new KeyspaceHttp(store, keyspace);
+                String prefix = "marked/" + store.name() + "/";
+                try (Watch below = http.watch("?prefix=" + prefix + "00");
+                        Watch one = http.watch("?key=" + prefix + "003")) {
+                    http.send("POST", "/txn", "{\"then\":" + puts(12, "").replace("many/", prefix) + "}");
+
+                    assertThat(complete(below.next(11))).containsExactly(10);
+                    assertThat(complete(one.next(2))).containsExactly(1);
+                }
+            }
+        }
     }
 
     @Test
