@@ -45,8 +45,10 @@ paths:
               $ref: "#/components/headers/consistency"
             Ashlar-Expires-In-Ms:
               $ref: "#/components/headers/expiresInMs"
+            Ashlar-Lease:
+              $ref: "#/components/headers/lease"
           content:
-            '*/*':
+            application/octet-stream:
               schema:
                 type: string
                 format: binary
@@ -91,6 +93,8 @@ paths:
               $ref: "#/components/headers/revision"
             Ashlar-Expires-In-Ms:
               $ref: "#/components/headers/expiresInMs"
+            Ashlar-Lease:
+              $ref: "#/components/headers/lease"
         "304":
           description: Unchanged
         "400":
@@ -134,9 +138,10 @@ paths:
       - $ref: "#/components/parameters/fencing"
       requestBody:
         required: true
-        description: At most 1 MiB
+        description: "At most 1 MiB. Any Content-Type is accepted, and stored with\
+          \ the value"
         content:
-          '*/*':
+          application/octet-stream:
             schema:
               type: string
               format: binary
@@ -475,9 +480,10 @@ paths:
       summary: "Every put and delete from now on, or from a cursor, as server-sent\
         \ events"
       description: "The first event is open; then put and delete; a comment and an\
-        \ id every 10 s. The last event is resync when the history is compacted (code\
-        \ compacted) or the client is too slow (too_many_requests), and refused when\
-        \ its token is revoked."
+        \ id every 10 s. If the data of open has marks_complete, an event with complete\
+        \ leaves no transaction of its shard incomplete. The last event is resync\
+        \ when the history is compacted (code compacted) or the client is too slow\
+        \ (too_many_requests), and refused when its token is revoked."
       tags:
       - watch
       parameters:
@@ -554,10 +560,9 @@ paths:
           $ref: "#/components/schemas/Flag"
       - name: shard
         in: query
-        description: "With a prefix: the shard"
+        description: "With a prefix: the shard; 0 when it is left out"
         schema:
           type: integer
-          default: 0
           minimum: 0
       - name: limit
         in: query
@@ -566,6 +571,11 @@ paths:
           default: 20
           maximum: 100
           minimum: 1
+      - name: previous
+        in: query
+        description: Adds the value that each change replaced
+        schema:
+          $ref: "#/components/schemas/Flag"
       - name: to
         in: query
         description: The newest revision that is wanted
@@ -776,6 +786,159 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/leases:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    post:
+      operationId: grantLease
+      summary: "Grant a lease, whose keys are deleted when it ends"
+      description: The leases are those of etcd's API. The keyspace default of a cluster
+        with one shard has none over HTTP.
+      tags:
+      - leases
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LeaseRequest"
+            example:
+              ttl: 30s
+      responses:
+        "201":
+          description: Granted
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Lease"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "413":
+          $ref: "#/components/responses/tooLarge"
+        "415":
+          $ref: "#/components/responses/unsupported"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
+  /v1/keyspaces/{name}/leases/{id}:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    - $ref: "#/components/parameters/leaseId"
+    get:
+      operationId: getLease
+      summary: "The remaining time of a lease, and its keys"
+      tags:
+      - leases
+      parameters:
+      - name: keys
+        in: query
+        description: Also lists the keys
+        schema:
+          $ref: "#/components/schemas/Flag"
+      responses:
+        "200":
+          description: The lease exists
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Lease"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+    delete:
+      operationId: revokeLease
+      summary: "End a lease, and delete its keys"
+      tags:
+      - leases
+      responses:
+        "204":
+          description: Revoked
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
+  /v1/keyspaces/{name}/leases/{id}/renew:
+    parameters:
+    - $ref: "#/components/parameters/keyspace"
+    - $ref: "#/components/parameters/leaseId"
+    post:
+      operationId: renewLease
+      summary: Give a lease its whole time to live again
+      tags:
+      - leases
+      responses:
+        "200":
+          description: Renewed
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Lease"
+        "400":
+          $ref: "#/components/responses/invalid"
+        "401":
+          $ref: "#/components/responses/unauthenticated"
+        "403":
+          $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
+        "405":
+          $ref: "#/components/responses/notAllowed"
+        "409":
+          $ref: "#/components/responses/conflict"
+        "429":
+          $ref: "#/components/responses/later"
+        "500":
+          $ref: "#/components/responses/internal"
+        "503":
+          $ref: "#/components/responses/unavailable"
+        "504":
+          $ref: "#/components/responses/unknown"
   /v1/backup:
     get:
       operationId: backup
@@ -837,6 +1000,7 @@ paths:
         in: query
         schema:
           type: integer
+          format: int64
           maximum: 9007199254740991
           minimum: 0
         description: "Start of the period, in milliseconds since 1970"
@@ -844,6 +1008,7 @@ paths:
         in: query
         schema:
           type: integer
+          format: int64
           maximum: 9007199254740991
           minimum: 0
         description: End of the period
@@ -883,6 +1048,7 @@ paths:
         in: query
         schema:
           type: integer
+          format: int64
           maximum: 9007199254740991
           minimum: 0
         description: "The clock of the archiver in milliseconds, which must not be\
@@ -951,6 +1117,7 @@ paths:
         in: query
         schema:
           type: integer
+          format: int64
           maximum: 9007199254740991
           minimum: 0
         description: The index before the first entry
@@ -958,6 +1125,7 @@ paths:
         in: query
         schema:
           type: integer
+          format: int64
           maximum: 9007199254740991
           minimum: 1
         description: The index of the last entry that is wanted
@@ -1045,6 +1213,7 @@ paths:
         required: true
         schema:
           type: integer
+          format: int64
           maximum: 4503599627370496
           minimum: 0
       responses:
@@ -1503,8 +1672,10 @@ paths:
               $ref: "#/components/headers/consistency"
             Ashlar-Expires-In-Ms:
               $ref: "#/components/headers/expiresInMs"
+            Ashlar-Lease:
+              $ref: "#/components/headers/lease"
           content:
-            '*/*':
+            application/octet-stream:
               schema:
                 type: string
                 format: binary
@@ -1553,6 +1724,8 @@ paths:
               $ref: "#/components/headers/revision"
             Ashlar-Expires-In-Ms:
               $ref: "#/components/headers/expiresInMs"
+            Ashlar-Lease:
+              $ref: "#/components/headers/lease"
         "304":
           description: Unchanged
         "400":
@@ -1598,11 +1771,13 @@ paths:
       - $ref: "#/components/parameters/ifMatch"
       - $ref: "#/components/parameters/idempotencyKey"
       - $ref: "#/components/parameters/fencing"
+      - $ref: "#/components/parameters/lease"
       requestBody:
         required: true
-        description: At most 1 MiB
+        description: "At most 1 MiB. Any Content-Type is accepted, and stored with\
+          \ the value"
         content:
-          '*/*':
+          application/octet-stream:
             schema:
               type: string
               format: binary
@@ -1617,6 +1792,8 @@ paths:
           $ref: "#/components/responses/unauthenticated"
         "403":
           $ref: "#/components/responses/forbidden"
+        "404":
+          $ref: "#/components/responses/notFound"
         "405":
           $ref: "#/components/responses/notAllowed"
         "409":
@@ -2035,6 +2212,19 @@ components:
         type: string
         pattern: "^[a-z]([-a-z0-9]{0,61}[a-z0-9])?$"
       example: team-a
+    leaseId:
+      name: id
+      in: path
+      required: true
+      schema:
+        $ref: "#/components/schemas/LeaseId"
+    lease:
+      name: lease
+      in: query
+      description: "Attaches the key to this lease. Such a put stores no Content-Type,\
+        \ and takes no Idempotency-Key"
+      schema:
+        $ref: "#/components/schemas/LeaseId"
     consistency:
       name: consistency
       in: query
@@ -2133,6 +2323,10 @@ components:
       schema:
         type: integer
         format: int64
+    lease:
+      description: The lease of the key; absent if it has none
+      schema:
+        $ref: "#/components/schemas/LeaseId"
     retryAfter:
       description: Seconds after which a retry may succeed
       schema:
@@ -2174,7 +2368,7 @@ components:
           schema:
             $ref: "#/components/schemas/Problem"
     notFound:
-      description: "Not found: not_found"
+      description: "Not found: not_found, lease_not_found"
       content:
         application/problem+json:
           schema:
@@ -2271,11 +2465,8 @@ components:
       maxLength: 1024
       description: At most 1024 bytes of UTF-8
     Flag:
-      description: The bare name is true
-      default: false
-      anyOf:
-      - type: boolean
-      - const: ""
+      type: boolean
+      description: False when it is left out; the bare name is true
     Bound:
       type: string
       maxLength: 1024
@@ -2351,6 +2542,7 @@ components:
           - restoring
           - timeout
           - keyspace_full
+          - lease_not_found
         owner:
           type: string
           description: Who holds the lock; with locked
@@ -2420,7 +2612,7 @@ components:
         lease_expires_in_ms:
           type: integer
           format: int64
-          description: What is left of its lease of etcd's API; absent if it has none
+          description: What is left of its lease; absent if it has none
     RangeDeleted:
       type: object
       required:
@@ -2434,26 +2626,20 @@ components:
           type: boolean
           description: Whether each shard was done in one step
     Step:
-      oneOf:
-      - $ref: "#/components/schemas/PutStep"
-      - $ref: "#/components/schemas/BareStep"
-    PutStep:
       type: object
       required:
       - op
       - key
-      oneOf:
-      - required:
-        - value
-      - required:
-        - text
       additionalProperties: false
-      description: With either value or text
+      description: A put has either value or text; a get or a delete has only op and
+        key
       properties:
         op:
           type: string
           enum:
           - put
+          - get
+          - delete
         key:
           $ref: "#/components/schemas/Key"
         value:
@@ -2465,20 +2651,6 @@ components:
           $ref: "#/components/schemas/ContentType"
         ttl:
           $ref: "#/components/schemas/Duration"
-    BareStep:
-      type: object
-      required:
-      - op
-      - key
-      additionalProperties: false
-      properties:
-        op:
-          type: string
-          enum:
-          - get
-          - delete
-        key:
-          $ref: "#/components/schemas/Key"
     Compare:
       type: object
       required:
@@ -2494,12 +2666,10 @@ components:
           $ref: "#/components/schemas/Revision"
         absent:
           type: boolean
-          enum:
-          - true
+          description: Only true
         exists:
           type: boolean
-          enum:
-          - true
+          description: Only true
         value:
           $ref: "#/components/schemas/Base64"
         text:
@@ -2508,22 +2678,6 @@ components:
       type: object
       additionalProperties: false
       description: With at least one compare or step
-      anyOf:
-      - required:
-        - if
-        properties:
-          if:
-            minItems: 1
-      - required:
-        - then
-        properties:
-          then:
-            minItems: 1
-      - required:
-        - else
-        properties:
-          else:
-            minItems: 1
       properties:
         if:
           type: array
@@ -2602,30 +2756,19 @@ components:
           items:
             $ref: "#/components/schemas/BatchItem"
     BatchItem:
-      oneOf:
-      - $ref: "#/components/schemas/BatchPut"
-      - $ref: "#/components/schemas/BatchDelete"
-    BatchPut:
       type: object
       required:
       - op
       - key
-      oneOf:
-      - required:
-        - value
-      - required:
-        - text
       additionalProperties: false
-      description: With either value or text; not both revision and absent
-      not:
-        required:
-        - revision
-        - absent
+      description: "A put has either value or text, and not both revision and absent;\
+        \ a delete may have revision and idempotency_key"
       properties:
         op:
           type: string
           enum:
           - put
+          - delete
         key:
           $ref: "#/components/schemas/Key"
         value:
@@ -2642,29 +2785,7 @@ components:
           description: Only if the key still has this revision
         absent:
           type: boolean
-          enum:
-          - true
-          description: Only when there is no such key
-        idempotency_key:
-          type: string
-          minLength: 1
-          maxLength: 128
-    BatchDelete:
-      type: object
-      required:
-      - op
-      - key
-      additionalProperties: false
-      properties:
-        op:
-          type: string
-          enum:
-          - delete
-        key:
-          $ref: "#/components/schemas/Key"
-        revision:
-          $ref: "#/components/schemas/Revision"
-          description: Only if the key still has this revision
+          description: "Only true: a put if there is no such key"
         idempotency_key:
           type: string
           minLength: 1
@@ -2728,6 +2849,42 @@ components:
         data:
           type: string
           contentMediaType: application/json
+    LeaseId:
+      type: string
+      pattern: "^[0-9a-fA-F]{1,16}$"
+      description: "Hexadecimal, as etcdctl shows it"
+    LeaseRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        ttl:
+          $ref: "#/components/schemas/Duration"
+          description: "From 1s to 8760h; 30s when it is left out. Rounded up to whole\
+            \ seconds, and to at least 2s"
+    Lease:
+      type: object
+      required:
+      - id
+      - ttl_ms
+      properties:
+        id:
+          $ref: "#/components/schemas/LeaseId"
+        ttl_ms:
+          type: integer
+          format: int64
+          description: The granted time to live
+        expires_in_ms:
+          type: integer
+          format: int64
+          description: "Of a read: the remaining time, rounded down to seconds"
+        keys:
+          type: array
+          items:
+            type: string
+          description: "With keys: the first 1,000"
+        more:
+          type: boolean
+          description: "With keys: whether the lease has others"
     LockRequest:
       type: object
       required:
@@ -2761,7 +2918,8 @@ components:
           format: int64
         acquired:
           type: boolean
-          description: false when it was held already and is renewed
+          description: "False for a renewal. True after a renewal that came too late,\
+            \ with a new fencing_token"
         ttl_ms:
           type: integer
           format: int64
@@ -2812,6 +2970,8 @@ components:
                 $ref: "#/components/schemas/Base64"
               content_type:
                 type: string
+              previous:
+                $ref: "#/components/schemas/ReplacedValue"
         more:
           type: boolean
           description: Whether older changes are remembered
@@ -2821,6 +2981,22 @@ components:
           description: Time of the oldest remembered change
         shard:
           type: integer
+    ReplacedValue:
+      type: object
+      required:
+      - revision
+      - value
+      - content_type
+      description: "Absent if the change created the key, or a compaction has deleted\
+        \ the value"
+      properties:
+        revision:
+          type: integer
+          format: int64
+        value:
+          $ref: "#/components/schemas/Base64"
+        content_type:
+          type: string
     Locks:
       type: object
       required:
@@ -2870,7 +3046,7 @@ components:
         expires_in_ms:
           type: integer
           format: int64
-          description: Remaining time
+          description: "Remaining time, unless it is renewed"
         shard:
           type: integer
     ClusterView:

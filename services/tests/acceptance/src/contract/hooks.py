@@ -5,19 +5,22 @@ import collections
 import json
 import os
 import re
+import urllib.parse
+import urllib.request
 
 import schemathesis
 
 DURATION = re.compile(r"[0-9]{1,12}(ms|s|m|h)")
 KEYSPACE = "contract"
 KEYSPACE_NAME = re.compile(r"[a-z]([-a-z0-9]{0,61}[a-z0-9])?")
+LEASE = re.compile(r"[0-9a-fA-F]{1,16}")
 STORE = re.compile(r"[A-Za-z0-9_-]{1,63}")
 
 # Requests that a schema permits and the contract does not: rules between parameters, and lengths in bytes. What is refused
 # for another reason is a failure: the document promises too much.
 BEYOND_SCHEMAS = [
     ("get|head", r"'max_staleness' needs consistency=stale"),
-    ("get|head|put|transaction|batch|lock", r"it must be from [0-9]+\w* to [0-9]+\w*"),
+    ("get|head|put|transaction|batch|lock|grantLease", r"it must be from [0-9]+\w* to [0-9]+\w*"),
     ("get|head|put|delete|lock|unlock|lockHolder|transaction|batch", r"not valid Unicode|percent|UTF-8"),
     ("put|delete", r"with an Idempotency-Key a write takes one condition"),
     # schemathesis writes values of its own into headers, whatever their pattern.
@@ -26,6 +29,11 @@ BEYOND_SCHEMAS = [
     ("put|delete|transaction|batch|deleteRange", r"Idempotency-Key (must have 1 to 128 bytes|was used for another)"),
     # To a JSON schema 1.0 is an integer.
     ("transaction|batch", r"must be a whole number"),
+    # Client generators misread the schemas that could state these rules.
+    ("transaction|batch", r"must have either 'value'|must be true, or be left out"),
+    ("transaction", r"neither 'if' nor 'then' nor 'else'|is for put only"),
+    ("batch", r"a delete has a key and perhaps a revision|'revision' and 'absent' exclude"),
+    ("put", r"a put with a lease takes no Idempotency-Key"),
     ("deleteRange", r"give a prefix to delete"),
     ("scan|watch|deleteRange", r"must be valid UTF-8 of at most 1024 bytes"),
     ("scan", r"the cursor (is not|belongs|is too long)"),
@@ -82,9 +90,13 @@ def before_call(context, case, kwargs):
                 headers["Last-Event-ID"] = "0"
     # A generated name is that of no keyspace.
     operation = (case.operation.definition.raw or {}).get("operationId", "")
-    if operation.endswith("InKeyspace") or operation == "compactKeyspace":
+    if operation.endswith(("InKeyspace", "Lease")) or operation == "compactKeyspace":
         if KEYSPACE_NAME.fullmatch(str(case.path_parameters.get("name"))):
             case.path_parameters["name"] = KEYSPACE
+        # Half of the generated leases are replaced with ones that exist.
+        for part, field in ((case.path_parameters, "id"), (case.query or {}, "lease")):
+            if isinstance(part.get(field), str) and LEASE.fullmatch(part[field]) and int(part[field], 16) % 2 == 0:
+                part[field] = grant_lease()
     if case.operation.path.startswith("/v1/archive"):
         address_archive_call(case)
     store = os.environ.get("CONTRACT_ORDERS_TO")
@@ -92,6 +104,13 @@ def before_call(context, case, kwargs):
         for part, field in ((case.path_parameters, "name"), (case.body, "to")):
             if isinstance(part, dict) and isinstance(part.get(field), str) and STORE.fullmatch(part[field]):
                 part[field] = store
+
+
+def grant_lease():
+    request = urllib.request.Request(f"{os.environ['CONTRACT_URL']}/v1/keyspaces/{KEYSPACE}/leases", b"{}",
+                                     {"Authorization": "Bearer " + os.environ["CONTRACT_TOKEN"]})
+    with urllib.request.urlopen(request, timeout=30) as response:
+        return json.load(response)["id"]
 
 
 def address_archive_call(case):
@@ -139,13 +158,23 @@ def filter_failure(context, failure, case, response):
     return not excuse
 
 
+def has_bare_flag(case, response):
+    """Whether a boolean parameter has no value, which the schema Flag permits only in its description."""
+    query = urllib.parse.parse_qs(urllib.parse.urlsplit(response.request.url).query, keep_blank_values=True)
+    return any(query.get(parameter["name"]) == [""] for parameter in case.operation.definition.raw.get("parameters", [])
+               if parameter.get("schema", {}).get("$ref", "").endswith("/Flag"))
+
+
 def excuse_of(kind, operation, case, response):
     """Why a finding is none; empty for one that is."""
     if refused_unread(response):
         return "refused unread"
     # A value is answered with the Content-Type that it was written with, media type or not.
-    if operation == "get" and response.status_code == 200 and kind in ("MalformedMediaType", "ContentDeserializationError"):
+    if operation == "get" and response.status_code == 200 and kind in (
+            "MalformedMediaType", "ContentDeserializationError", "UndefinedContentType"):
         return "the Content-Type of a value"
+    if kind == "AcceptedNegativeData" and has_bare_flag(case, response):
+        return "a bare flag is true"
     # What was not valid has no form in an address: an empty list of values, or what before_call has put in its place.
     if operation == "eventStream" and kind == "AcceptedNegativeData" and response.request.url.endswith("/stream?after=0"):
         return "no form in an address"

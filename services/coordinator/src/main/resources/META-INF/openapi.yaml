@@ -298,11 +298,8 @@ components:
         application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}
   schemas:
     Flag:
-      description: The bare name is true
-      default: false
-      anyOf:
-        - {type: boolean}
-        - {const: ''}
+      type: boolean
+      description: False when it is left out; the bare name is true
     Problem:
       type: object
       required: [type, title, status, detail, code]

@@ -1,4 +1,5 @@
 # What the routes outside of quarkus-rest take and answer; the build adds the others, and what ApiDocument says. See docs/openapi.
+# Client generators misread oneOf, anyOf, enums of booleans and */*, so rules between fields are in the descriptions.
 openapi: 3.1.0
 info:
   title: Ashlar store
@@ -28,7 +29,7 @@ paths:
           description: The value, in the Content-Type that it was written with
           headers: {ETag: {$ref: '#/components/headers/revision'}, Ashlar-Shard: {$ref: '#/components/headers/shard'}, Ashlar-Revision: {$ref: '#/components/headers/shardRevision'}, Ashlar-Served-By: {$ref: '#/components/headers/servedBy'}, Ashlar-Consistency: {$ref: '#/components/headers/consistency'}, Ashlar-Expires-In-Ms: {$ref: '#/components/headers/expiresInMs'}, Ashlar-Lease: {$ref: '#/components/headers/lease'}}
           content:
-            '*/*': {schema: {type: string, format: binary}}
+            application/octet-stream: {schema: {type: string, format: binary}}
         '304': {description: Unchanged}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
@@ -75,9 +76,9 @@ paths:
         - $ref: '#/components/parameters/fencing'
       requestBody:
         required: true
-        description: At most 1 MiB
+        description: At most 1 MiB. Any Content-Type is accepted, and stored with the value
         content:
-          '*/*': {schema: {type: string, format: binary}}
+          application/octet-stream: {schema: {type: string, format: binary}}
       responses:
         '200': {$ref: '#/components/responses/written'}
         '201': {$ref: '#/components/responses/written'}
@@ -279,7 +280,7 @@ paths:
         - {name: key, in: query, schema: {$ref: '#/components/schemas/Key'}}
         - {name: prefix, in: query, description: Changes of all keys of a shard that begin with it, schema: {$ref: '#/components/schemas/Bound'}}
         - {name: deleted, in: query, description: 'With a prefix: deletions alone', schema: {$ref: '#/components/schemas/Flag'}}
-        - {name: shard, in: query, description: 'With a prefix: the shard', schema: {type: integer, minimum: 0, default: 0}}
+        - {name: shard, in: query, description: 'With a prefix: the shard; 0 when it is left out', schema: {type: integer, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 100, default: 20}}
         - {name: previous, in: query, description: Adds the value that each change replaced, schema: {$ref: '#/components/schemas/Flag'}}
         - {name: to, in: query, description: 'The newest revision that is wanted', schema: {type: integer, format: int64, minimum: 0}}
@@ -491,8 +492,8 @@ paths:
       tags: [cluster]
       parameters:
         - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
-        - {name: from, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'Start of the period, in milliseconds since 1970'}
-        - {name: to, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'End of the period'}
+        - {name: from, in: query, schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}, description: 'Start of the period, in milliseconds since 1970'}
+        - {name: to, in: query, schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}, description: 'End of the period'}
         - {name: gaps, in: query, schema: {type: integer, minimum: 0, maximum: 2147483647}, description: 'Gaps within the period'}
       responses:
         '200':
@@ -509,7 +510,7 @@ paths:
       summary: For the archiver, the last committed entry of a shard that this store leads
       tags: [cluster]
       parameters:
-        - {name: now, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'The clock of the archiver in milliseconds, which must not be 2 minutes ahead'}
+        - {name: now, in: query, schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}, description: 'The clock of the archiver in milliseconds, which must not be 2 minutes ahead'}
         - {name: shard, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 255}}
         - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
       responses:
@@ -533,8 +534,8 @@ paths:
       parameters:
         - {name: shard, in: path, required: true, schema: {type: integer, minimum: 0, maximum: 255}}
         - {name: cluster, in: query, required: true, schema: {type: string, minLength: 1}, description: 'cluster_id of GET /v1/cluster'}
-        - {name: after, in: query, schema: {type: integer, minimum: 0, maximum: 9007199254740991}, description: 'The index before the first entry'}
-        - {name: until, in: query, schema: {type: integer, minimum: 1, maximum: 9007199254740991}, description: 'The index of the last entry that is wanted'}
+        - {name: after, in: query, schema: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991}, description: 'The index before the first entry'}
+        - {name: until, in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 9007199254740991}, description: 'The index of the last entry that is wanted'}
       responses:
         '200':
           description: As docs/archive-format.md describes it
@@ -576,7 +577,7 @@ paths:
       summary: Raise the revisions of a new cluster above those of a backup; needs data format 3 or later
       tags: [cluster]
       parameters:
-        - {name: above, in: query, required: true, schema: {type: integer, minimum: 0, maximum: 4503599627370496}}
+        - {name: above, in: query, required: true, schema: {type: integer, format: int64, minimum: 0, maximum: 4503599627370496}}
       responses:
         '200':
           description: Later writes get higher revisions; entity tags and fencing tokens of the backup are not reused
@@ -876,11 +877,8 @@ components:
       minLength: 1
       maxLength: 1024
     Flag:
-      description: The bare name is true
-      default: false
-      anyOf:
-        - {type: boolean}
-        - {const: ''}
+      type: boolean
+      description: False when it is left out; the bare name is true
     Bound:
       type: string
       description: At most 1024 bytes of UTF-8
@@ -958,31 +956,17 @@ components:
         deleted: {type: integer, format: int64}
         atomic: {type: boolean, description: Whether each shard was done in one step}
     Step:
-      oneOf:
-        - {$ref: '#/components/schemas/PutStep'}
-        - {$ref: '#/components/schemas/BareStep'}
-    PutStep:
       type: object
       required: [op, key]
       additionalProperties: false
-      description: With either value or text
+      description: A put has either value or text; a get or a delete has only op and key
       properties:
-        op: {type: string, enum: [put]}
+        op: {type: string, enum: [put, get, delete]}
         key: {$ref: '#/components/schemas/Key'}
         value: {$ref: '#/components/schemas/Base64'}
         text: {type: string, description: Instead of value}
         content_type: {$ref: '#/components/schemas/ContentType'}
         ttl: {$ref: '#/components/schemas/Duration'}
-      oneOf:
-        - required: [value]
-        - required: [text]
-    BareStep:
-      type: object
-      required: [op, key]
-      additionalProperties: false
-      properties:
-        op: {type: string, enum: [get, delete]}
-        key: {$ref: '#/components/schemas/Key'}
     Compare:
       type: object
       required: [key]
@@ -993,18 +977,14 @@ components:
       properties:
         key: {$ref: '#/components/schemas/Key'}
         revision: {$ref: '#/components/schemas/Revision'}
-        absent: {type: boolean, enum: [true]}
-        exists: {type: boolean, enum: [true]}
+        absent: {type: boolean, description: Only true}
+        exists: {type: boolean, description: Only true}
         value: {$ref: '#/components/schemas/Base64'}
         text: {type: string}
     Transaction:
       type: object
       additionalProperties: false
       description: With at least one compare or step
-      anyOf:
-        - {required: [if], properties: {if: {minItems: 1}}}
-        - {required: [then], properties: {then: {minItems: 1}}}
-        - {required: [else], properties: {else: {minItems: 1}}}
       properties:
         if: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/Compare'}}
         then: {type: array, maxItems: 128, items: {$ref: '#/components/schemas/Step'}}
@@ -1035,36 +1015,19 @@ components:
       properties:
         items: {type: array, maxItems: 10000, items: {$ref: '#/components/schemas/BatchItem'}}
     BatchItem:
-      oneOf:
-        - {$ref: '#/components/schemas/BatchPut'}
-        - {$ref: '#/components/schemas/BatchDelete'}
-    BatchPut:
       type: object
       required: [op, key]
       additionalProperties: false
-      description: With either value or text; not both revision and absent
+      description: A put has either value or text, and not both revision and absent; a delete may have revision and idempotency_key
       properties:
-        op: {type: string, enum: [put]}
+        op: {type: string, enum: [put, delete]}
         key: {$ref: '#/components/schemas/Key'}
         value: {$ref: '#/components/schemas/Base64'}
         text: {type: string, description: Instead of value}
         content_type: {$ref: '#/components/schemas/ContentType'}
         ttl: {$ref: '#/components/schemas/Duration'}
         revision: {$ref: '#/components/schemas/Revision', description: Only if the key still has this revision}
-        absent: {type: boolean, enum: [true], description: Only when there is no such key}
-        idempotency_key: {type: string, minLength: 1, maxLength: 128}
-      oneOf:
-        - required: [value]
-        - required: [text]
-      not: {required: [revision, absent]}
-    BatchDelete:
-      type: object
-      required: [op, key]
-      additionalProperties: false
-      properties:
-        op: {type: string, enum: [delete]}
-        key: {$ref: '#/components/schemas/Key'}
-        revision: {$ref: '#/components/schemas/Revision', description: Only if the key still has this revision}
+        absent: {type: boolean, description: 'Only true: a put if there is no such key'}
         idempotency_key: {type: string, minLength: 1, maxLength: 128}
     BatchAnswers:
       type: object
@@ -1124,7 +1087,7 @@ components:
         name: {type: string}
         owner: {type: string}
         fencing_token: {type: integer, format: int64}
-        acquired: {type: boolean, description: false when it was held already and is renewed}
+        acquired: {type: boolean, description: 'False for a renewal. True after a renewal that came too late, with a new fencing_token'}
         ttl_ms: {type: integer, format: int64}
         shard: {type: integer}
     History:
@@ -1180,7 +1143,7 @@ components:
         name: {type: string}
         owner: {type: string}
         fencing_token: {type: integer, format: int64}
-        expires_in_ms: {type: integer, format: int64, description: Remaining time, unless it is renewed}
+        expires_in_ms: {type: integer, format: int64, description: 'Remaining time, unless it is renewed'}
         shard: {type: integer}
     ClusterView:
       required: [cluster_id, source, authoritative, map_epoch, shards, stores, coordinators, health, problems, auth]
