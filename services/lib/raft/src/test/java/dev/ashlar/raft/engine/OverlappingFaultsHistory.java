@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -7,7 +8,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
+import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
 
@@ -20,6 +23,9 @@ final class OverlappingFaultsHistory {
     private static final int ROUNDS = 8;
     /** Ten of the longest election timeouts: the faulty minority may win an election, and then fail to lead. */
     private static final long WRITES_RESUME_MS = 30_000;
+
+    private static final int HISTORIES = Integer.getInteger("ashlar.sim.histories", 66);
+    private static final long FIRST_SEED = Long.getLong("ashlar.sim.seed", 1);
 
     private static final List<Integer> SIZES = List.of(1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 6);
 
@@ -37,7 +43,7 @@ final class OverlappingFaultsHistory {
     private long nextReplica = 100;
     private long committedMembersIndex;
 
-    OverlappingFaultsHistory(long seed, Path directory) {
+    private OverlappingFaultsHistory(long seed, Path directory) {
         int size = SIZES.get((int) (seed % SIZES.size()));
         this.seed = seed;
         cluster = new SimCluster(seed, size, 1, seed % 5 < 3 ? 1_000 : 16, directory);
@@ -50,8 +56,35 @@ final class OverlappingFaultsHistory {
         memberships.add(Set.copyOf(cluster.voters().stream().map(Member::nodeId).toList()));
     }
 
+    /** Plays the configured number of histories. */
+    static void playAll(Path directory) throws IOException {
+        playSeries(HISTORIES, directory, _ -> {});
+    }
+
+    /** Plays a tenth as many histories of a variant, and at least one for each size. */
+    static void playVariant(Path directory, Consumer<SimOverlappingFaults> variant) throws IOException {
+        playSeries(Math.max(SIZES.size(), HISTORIES / 10), directory, history -> {
+            history.cluster.probesDisks = true;
+            variant.accept(history.faults);
+        });
+    }
+
+    private static void playSeries(int count, Path directory, Consumer<OverlappingFaultsHistory> setUp)
+            throws IOException {
+        for (int played = 1; played <= count; played++) {
+            Path place = directory.resolve("history-" + played);
+            OverlappingFaultsHistory history = new OverlappingFaultsHistory(FIRST_SEED + played - 1, place);
+            setUp.accept(history);
+            history.play();
+            FileTree.delete(place);
+            if (played % 250 == 0) {
+                System.out.println(played + " of " + count + " histories with overlapping faults");
+            }
+        }
+    }
+
     /** @throws AssertionError that begins with the seed when a guarantee was violated */
-    void play() {
+    private void play() {
         try {
             cluster.startAll();
             SimClients clients = SimClients.start(cluster);
@@ -111,7 +144,7 @@ final class OverlappingFaultsHistory {
         if (!node.runs(0)) {
             return false;
         }
-        GroupStatus now = node.group(0).status();
+        GroupStatus now = node.status(0);
         GroupStatus before = lastStatus.put(node, now);
         return before != null
                 && (now.term() != before.term()
@@ -142,6 +175,10 @@ final class OverlappingFaultsHistory {
         long submitted = cluster.submittedCount();
         for (long ms = 0; !cluster.hasAcknowledgedAfter(0, submitted); ms += 20) {
             if (ms >= WRITES_RESUME_MS) {
+                if (healthy.size() < cluster.nodes().size() && SimRaftInvariants.awaitMissingVoter(healthy)) {
+                    expectWrites(cluster.nodes());
+                    return;
+                }
                 throw new AssertionError("no write although "
                         + healthy.stream().map(node -> node.id).toList() + " are healthy:" + cluster.describe(0));
             }
@@ -152,7 +189,7 @@ final class OverlappingFaultsHistory {
     }
 
     private void changeMembers(SimNode leader) {
-        GroupStatus status = leader.group(0).status();
+        GroupStatus status = leader.status(0);
         if (status.membersIndex() > status.commitIndex() || status.membersIndex() < committedMembersIndex) {
             return;
         }
@@ -168,12 +205,13 @@ final class OverlappingFaultsHistory {
             Member local = new Member(node.id, nextReplica++);
             node.create(0, local, status.voters(), List.of(local));
         } else if (node.runs(0) && node != leader) {
-            Member member = node.group(0).local();
+            Member member = node.replica(0).local();
             if (status.learners().contains(member)) {
-                // Until the promotion is committed, the learner raises the quorum, but may be unable to help: with the
-                // longest log, it can neither vote for another replica nor stand for election.
-                voters.add("promoted " + node.id);
-                var unused = leader.promote(0, member);
+                // Like the coordinators, promote only a learner that has heard a leader.
+                if (node.status(0).term() > 0 && node.replica(0).isTermDurable()) {
+                    voters.add(node.id);
+                    var unused = leader.promote(0, member);
+                }
             } else if (status.voters().contains(member)) {
                 if (oneIn(5)) {
                     if (oneIn(2)) {

@@ -1,5 +1,6 @@
 package dev.ashlar.raft.engine;
 
+import java.util.List;
 import java.util.Set;
 
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,7 @@ class PromotionLivenessTest extends SimScenarioTest {
         a.diskHangs();
 
         assertNoWrites();
+        assertThat(SimRaftInvariants.awaitMissingVoter(List.of(b, learner))).isFalse();
 
         a.diskAnswers();
 
@@ -131,8 +133,10 @@ class PromotionLivenessTest extends SimScenarioTest {
         cluster.world.heal();
 
         assertNoWrites();
+        assertThat(SimRaftInvariants.awaitMissingVoter(cluster.nodes())).isTrue();
 
         next.start();
+        assertThat(SimRaftInvariants.awaitMissingVoter(cluster.nodes())).isFalse();
 
         assertWritesResume();
     }

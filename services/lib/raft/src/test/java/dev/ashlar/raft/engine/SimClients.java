@@ -37,7 +37,7 @@ final class SimClients {
                 // Reads by lease cause renewals, in every other second. The cluster checks their results after each
                 // turn.
                 if (node.runs(group) && world.now() / 1_000_000_000 % 2 == 0) {
-                    node.group(group).leaseValid();
+                    node.replica(group).group().leaseValid();
                 }
             }
             if (world.random.nextInt(READS_IN) == 0) {

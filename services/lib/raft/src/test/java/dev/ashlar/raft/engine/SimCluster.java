@@ -15,10 +15,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
+import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommittedEntry;
 import dev.ashlar.raft.CommittedLog;
 import dev.ashlar.raft.GroupStatus;
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.ReplicatedGroup;
 import dev.ashlar.raft.Scope;
 
 /**
@@ -35,6 +37,9 @@ final class SimCluster {
 
     private final Map<String, SimNode> nodes = new LinkedHashMap<>();
     private final Map<Integer, List<Long>> acknowledged = new HashMap<>();
+    /** Commands whose clients were told that nothing was appended, and so may retry them. */
+    private final Set<Long> refused = new HashSet<>();
+
     private final Map<Long, Member> leaderOfTerm = new HashMap<>();
     /** For each group, the number of commands that clients have seen in a state, by a read or an acknowledgement. */
     private final int[] seen;
@@ -59,7 +64,11 @@ final class SimCluster {
     boolean readsJoinSentQuestions;
     /** Planted fault: a leader answers the question for the read index even if it may have been replaced. */
     boolean leadersNeedNoLease;
-    /** Ids of nodes that do not know the question for the read index. */
+    /** Planted fault: a command with an unknown outcome is reported as refused. */
+    boolean unknownOutcomesAreRefusals;
+    /** Whether idle processes sync their logs now and then, as real ones do. */
+    boolean probesDisks;
+    /** Ids of nodes that negotiate no read index, lease renewal or vote promise. {@link SimRelease} has a real release. */
     final Set<String> ofEarlierVersion = new HashSet<>();
 
     /** Id of a node that does not vote; none by default. Must be set before the start. */
@@ -136,9 +145,9 @@ final class SimCluster {
     Optional<SimNode> leader(int group) {
         return nodes().stream()
                 .filter(node -> node.runs(group))
-                .filter(node -> node.group(group).status().role() == GroupStatus.Role.LEADER)
-                .max((a, b) -> Integer.compare(
-                        a.group(group).status().term(), b.group(group).status().term()));
+                .filter(node -> node.status(group).role() == GroupStatus.Role.LEADER)
+                .max((a, b) ->
+                        Integer.compare(a.status(group).term(), b.status(group).term()));
     }
 
     /** The first node that does not lead a group. */
@@ -164,7 +173,11 @@ final class SimCluster {
                                 acknowledged.get(group).add(number);
                                 sees(group, node);
                             },
-                            failure -> {}));
+                            failure -> {
+                                if (failure != Command.Failure.UNKNOWN || unknownOutcomesAreRefusals) {
+                                    refused.add(number);
+                                }
+                            }));
         });
     }
 
@@ -176,7 +189,7 @@ final class SimCluster {
         if (!node.runs(group)) {
             return;
         }
-        boolean follows = !node.group(group).leads();
+        boolean follows = !node.replica(group).leads();
         int scope = follows || reads++ % 2 == 0 ? Scope.ALL : SimState.scopeOf(reads);
         AtomicInteger expected = new AtomicInteger(seen(group, scope));
         if (readsJoinSentQuestions) {
@@ -236,11 +249,13 @@ final class SimCluster {
     String describe(int group) {
         StringBuilder text = new StringBuilder();
         for (SimNode node : nodes()) {
-            if (node.isUp() && node.group(group) != null) {
+            if (node.isUp() && node.replica(group) != null) {
                 text.append("\n  ")
                         .append(node.isPaused() ? "(paused) " : "")
                         .append(node.diskIsHanging() ? "(disk hangs) " : "")
-                        .append(node.group(group).status());
+                        .append(node.runsRelease() ? "(last release) " : "")
+                        .append(node.replica(group).group().fault().isEmpty() ? "" : "(damaged) ")
+                        .append(node.status(group));
             }
         }
         return text.toString();
@@ -271,7 +286,7 @@ final class SimCluster {
     }
 
     private void checkLeader(int group, SimNode node) {
-        GroupStatus status = node.group(group).status();
+        GroupStatus status = node.status(group);
         if (status.role() == GroupStatus.Role.LEADER) {
             long key = (long) status.term() * groupCount + group;
             Member before = leaderOfTerm.putIfAbsent(key, status.local());
@@ -288,8 +303,7 @@ final class SimCluster {
     }
 
     private void checkReadByLease(int group, SimNode node, int scope) {
-        if (leaseReadsDoNotWait
-                || node.group(group).leaseCovers(scope, node.engine().clockNanos())) {
+        if (leaseReadsDoNotWait || node.replica(group).leaseCovers(scope)) {
             checkSeen(group, node, seen(group, scope), "a read by lease");
         }
     }
@@ -302,7 +316,7 @@ final class SimCluster {
         for (int group = 0; group < groupCount; group++) {
             for (SimNode node : nodes()) {
                 for (CommittedEntry entry :
-                        node.runs(group) ? committedEntries(node.group(group)) : List.<CommittedEntry>of()) {
+                        node.runs(group) ? committedEntries(node.replica(group).group()) : List.<CommittedEntry>of()) {
                     List<Integer> digest = List.of(entry.term(), Arrays.hashCode(entry.payload()));
                     if (!committed
                             .computeIfAbsent(List.of((long) group, entry.index()), _ -> digest)
@@ -316,7 +330,7 @@ final class SimCluster {
     }
 
     /** The committed entries that the log of a replica has, oldest first. */
-    static List<CommittedEntry> committedEntries(RaftReplica replica) {
+    static List<CommittedEntry> committedEntries(ReplicatedGroup replica) {
         CommittedLog log = replica.committedLog();
         List<CommittedEntry> entries = new ArrayList<>();
         try {
@@ -329,7 +343,7 @@ final class SimCluster {
         return entries.reversed();
     }
 
-    /** Checks a healed cluster with all nodes up: no acknowledged command is missing, and all replicas are equal. */
+    /** Checks a healed cluster: all replicas are equal, with every acknowledged command and no refused one. */
     void checkConverged() {
         checkCommittedEntries();
         for (int group = 0; group < groupCount; group++) {
@@ -348,6 +362,11 @@ final class SimCluster {
                     throw new AssertionError("group " + group + " lost the acknowledged command " + number);
                 }
             }
+            for (Long number : first) {
+                if (refused.contains(number)) {
+                    throw new AssertionError("group " + group + " applied the refused command " + number);
+                }
+            }
             if (first.size() != Set.copyOf(first).size()) {
                 throw new AssertionError("group " + group + " applied a command twice");
             }
@@ -358,12 +377,11 @@ final class SimCluster {
     List<SimNode> members(int group) {
         GroupStatus status = leader(group)
                 .orElseThrow(() -> new AssertionError("group " + group + " has no leader"))
-                .group(group)
-                .status();
+                .status(group);
         return nodes().stream()
                 .filter(node -> node.runs(group))
                 .filter(node -> {
-                    Member local = node.group(group).local();
+                    Member local = node.replica(group).local();
                     return status.voters().contains(local) || status.learners().contains(local);
                 })
                 .toList();

@@ -53,7 +53,7 @@ final class SimFaults {
         int group = cluster.world.random.nextInt(cluster.groupCount);
         cluster.leader(group)
                 .ifPresent(leader -> leader.transfer(
-                        group, cluster.world.anyOf(leader.group(group).status().voters())));
+                        group, cluster.world.anyOf(leader.status(group).voters())));
     }
 
     private static void oneWay(SimCluster cluster, SimNode victim) {

@@ -14,6 +14,8 @@ final class SimOverlappingFaults {
     private final SimCluster cluster;
     private final SimWorld world;
     private final boolean mixesSettings;
+    private List<SimEngine.Version> versions = List.of();
+    private boolean strikesStates;
     /** Changes when the scheduled repairs are cancelled. */
     private int generation;
 
@@ -24,8 +26,23 @@ final class SimOverlappingFaults {
         cluster.nodes().forEach(this::reconfigure);
     }
 
+    /** Adds damaged states, also at a start, full disks of states, and hanging apply threads. */
+    void strikeStates() {
+        strikesStates = true;
+    }
+
+    /** Lets each process run this version or a release, so that restarts are upgrades and rollbacks. */
+    void mixWith(SimEngine.Version release) {
+        versions = List.of(SimEngineAdapter.VERSION, release);
+        cluster.nodes().forEach(this::reconfigure);
+    }
+
     /** Causes a fault, mostly of this node. Faults of processes and disks end by themselves. */
     void strike(SimNode node) {
+        if (strikesStates && node.runs(0) && world.random.nextInt(3) == 0) {
+            strikeState(node);
+            return;
+        }
         switch (world.random.nextInt(17)) {
             case 0, 1 -> restart(node);
             case 2 -> cluster.nodes().forEach(this::restart);
@@ -60,9 +77,45 @@ final class SimOverlappingFaults {
         for (SimNode node : nodes) {
             nodes.forEach(other -> world.rule(node.id, other.id, SimWorld.Rule.OPEN));
             node.syncDelayNanos = 0;
+            if (strikesStates) {
+                repairState(node);
+            }
             node.diskAnswers();
             node.resume();
             start(node);
+        }
+    }
+
+    private void strikeState(SimNode node) {
+        SimState state = node.state(0);
+        SimApplyThread thread = node.applyThread();
+        switch (world.random.nextInt(4)) {
+            case 0 -> state.damage();
+            case 1 -> {
+                node.startsDamaged = true;
+                restart(node);
+            }
+            case 2 -> {
+                state.diskFull(true);
+                later(() -> state.diskFull(false));
+            }
+            default -> {
+                thread.hangs(true);
+                later(() -> thread.hangs(false));
+            }
+        }
+    }
+
+    private static void repairState(SimNode node) {
+        node.startsDamaged = false;
+        if (node.isUp()) {
+            node.applyThread().hangs(false);
+        }
+        if (node.state(0) != null) {
+            node.state(0).diskFull(false);
+            if (node.state(0).everDamaged()) {
+                node.kill(); // The next process finds the state intact.
+            }
         }
     }
 
@@ -76,9 +129,12 @@ final class SimOverlappingFaults {
         later(() -> start(node));
     }
 
-    /** Gives the node's next process another machine's clock, and maybe other settings. */
+    /** Gives the node's next process another machine's clock, and maybe other settings or another version. */
     private void reconfigure(SimNode node) {
         node.uptimeNanos = world.random.nextLong(DAY);
+        if (!versions.isEmpty()) {
+            node.version = world.anyOf(versions);
+        }
         if (mixesSettings) {
             node.timing = world.anyOf(TIMINGS);
             node.shortLease = world.random.nextBoolean();

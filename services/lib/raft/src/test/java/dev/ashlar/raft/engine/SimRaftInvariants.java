@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.RaftRole;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.log.BaseLogEntry;
 
@@ -28,32 +29,60 @@ final class SimRaftInvariants {
 
     void check() {
         List<SimNode> nodes = cluster.nodes().stream()
-                .filter(node -> node.isUp() && node.group(0) != null)
+                .filter(node -> node.isUp() && node.replica(0) != null)
                 .toList();
         nodes.forEach(this::checkVote);
         List<RaftState> replicas =
-                nodes.stream().map(node -> node.group(0).node().state()).toList();
+                nodes.stream().map(node -> node.replica(0).raft()).toList();
         nodes.forEach(this::checkCommitted);
         replicas.forEach(candidate -> checkLeaderCompleteness(candidate, replicas));
     }
 
+    /**
+     * Whether these nodes are in the one state in which docs/raft.md promises no writes. A voter holds the uncommitted
+     * promotion of a learner, which does not know of it, and whose log is newer than that of every voter among them.
+     */
+    static boolean awaitMissingVoter(List<SimNode> available) {
+        List<RaftState> replicas = available.stream()
+                .filter(node -> node.runs(0))
+                .map(node -> node.replica(0).raft())
+                .toList();
+        List<RaftState> voters = replicas.stream()
+                .filter(raft -> raft.role() != RaftRole.LEARNER)
+                .toList();
+        return replicas.stream()
+                .filter(raft -> raft.role() == RaftRole.LEARNER)
+                .anyMatch(learner -> voters.stream().anyMatch(voter -> isPromoting(voter, learner.localEndpoint()))
+                        && voters.stream().allMatch(voter -> hasNewerLog(learner, voter)));
+    }
+
+    private static boolean isPromoting(RaftState voter, RaftEndpoint learner) {
+        return voter.isVotingMember(learner) && !voter.committedGroupMembers().isVotingMember(learner);
+    }
+
+    private static boolean hasNewerLog(RaftState one, RaftState other) {
+        return UP_TO_DATE.compare(
+                        one.log().lastLogOrSnapshotEntry(), other.log().lastLogOrSnapshotEntry())
+                > 0;
+    }
+
     private void checkVote(SimNode node) {
-        RaftState raft = node.group(0).node().state();
+        RaftState raft = node.replica(0).raft();
         RaftEndpoint vote = raft.votedEndpoint();
         if (vote != null
-                && node.hasSynced(node.group(0).log().termSync())
+                && node.replica(0).isTermDurable()
                 && !vote.equals(durableVotes.computeIfAbsent(List.of(raft.localEndpoint(), raft.term()), _ -> vote))) {
             throw new AssertionError(node.id + " has voted twice in term " + raft.term());
         }
     }
 
     private void checkCommitted(SimNode node) {
-        RaftState raft = node.group(0).node().state();
+        RaftState raft = node.replica(0).raft();
         // A sole voter commits the empty first entry of its term before the sync, until which no message shows it.
         // It may append a promotion meanwhile, so the committed members count.
         boolean early = raft.leaderState() != null
                 && raft.committedGroupMembers().getVotingMembers().size() == 1
-                && !node.hasSynced(node.group(0).log().termSync());
+                && !node.replica(0).isTermDurable();
         long index = raft.commitIndex() - (early ? 1 : 0);
         BaseLogEntry entry = index <= 0 ? null : raft.log().getLogEntry(index);
         if (entry == null) {
