@@ -16,6 +16,7 @@ import dev.ashlar.common.cluster.Alarms;
  * @param diskDegraded whether syncs have been slow for seconds, without {@code diskSlow}. The process then gives up
  *     the leadership of every group whose other voters are much faster
  * @param linkSlow whether a leader of this process has recently found its links to all other voters congested
+ * @param droppedMessages number of messages since the start that their replica did not admit
  */
 public record Pulse(
         long silenceMs,
@@ -24,7 +25,8 @@ public record Pulse(
         long longestSyncMs,
         boolean diskSlow,
         boolean diskDegraded,
-        boolean linkSlow) {
+        boolean linkSlow,
+        long droppedMessages) {
     /** Longer than any pause of a working disk or of a machine that still serves requests. */
     private static final long SILENCE_MS_MAX = 60_000;
 

@@ -78,14 +78,22 @@ final class Elections {
         }
     }
 
-    /** Sends the challenge of {@link StalledLeader} to the voters, if this replica has lost its leader and cannot campaign. */
-    void challenge(boolean isUnfit) {
+    /** Sends the challenge of {@link StalledLeader} after the loss of the leader, if {@link Eligibility} allows it. */
+    void challenge() {
         RaftState raft = node.state();
-        if ((raft.role() == RaftRole.LEARNER || (isUnfit && raft.isVotingMember(raft.localEndpoint())))
-                && raft.term() > 0
-                && raft.leader() == null) {
+        if (raft.term() > 0 && raft.leader() == null) {
             raft.remoteVotingMembers().forEach(voter -> node.send(voter, StalledLeader.challenge(node)));
         }
+    }
+
+    Eligibility.Membership membership() {
+        RaftState raft = node.state();
+        if (raft.role() == RaftRole.LEARNER) {
+            return Eligibility.Membership.LEARNER;
+        }
+        return raft.isVotingMember(raft.localEndpoint())
+                ? Eligibility.Membership.VOTER
+                : Eligibility.Membership.REMOVED;
     }
 
     /** Records that a voter has refused its vote. */

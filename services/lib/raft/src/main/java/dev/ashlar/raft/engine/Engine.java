@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -87,6 +88,7 @@ final class Engine {
     private final RecentMaximum recentSyncs;
 
     private final DiskSpeed diskSpeed;
+    private final AtomicLong droppedMessages = new AtomicLong();
 
     private long nowNanos;
     private volatile LongConsumer syncListener = nanos -> {};
@@ -149,7 +151,8 @@ final class Engine {
                 TimeUnit.NANOSECONDS.toMillis(syncs.at(now)),
                 diskSlow,
                 !diskSlow && diskSpeed.isAlarmed(now),
-                now < linkAlarmUntilNanos);
+                now < linkAlarmUntilNanos,
+                droppedMessages.get());
     }
 
     void raiseLinkAlarm() {
@@ -165,6 +168,10 @@ final class Engine {
     }
 
     // ---- engine thread
+
+    void messageDropped() {
+        droppedMessages.incrementAndGet();
+    }
 
     void newLeader(int group) {
         leaderListener.accept(group);

@@ -26,6 +26,8 @@ import io.microraft.model.message.VoteResponse;
 import io.microraft.transport.Transport;
 
 import dev.ashlar.raft.Member;
+import dev.ashlar.raft.engine.Eligibility.State;
+import dev.ashlar.raft.engine.Eligibility.Step;
 import dev.ashlar.raft.log.LogCorruptException;
 import dev.ashlar.raft.transport.PeerTransport;
 import dev.ashlar.raft.wire.Codec;
@@ -54,12 +56,7 @@ import dev.ashlar.raft.wire.Envelope;
  *   <li>When an entry that a follower needs is damaged in the log, the replica reports the damage and continues. It
  *       then transfers the leadership if another replica can lead, which sends the entry to the follower.
  *   <li>MicroRaft's flush tasks do nothing: the engine syncs for all groups and counts the leader's own copy itself.
- *   <li>A restarted voter neither sends nor receives vote requests until every lease that it may have granted before
- *       has expired (S2). Leadership transfers are exempt, because a leader in a transfer has no lease. A voter whose
- *       disk hangs is excluded in the same way, since it could not persist its vote.
- *   <li>A replica that is not a voting member never asks for votes. MicroRaft counts the candidate's own vote without
- *       checking its membership, so a learner could win with one vote less than a majority, and lead without
- *       acknowledged entries. Nor does a replica whose apply thread hangs, though it still votes.
+ *   <li>Requests for pre-votes and votes leave only if {@link Eligibility} allows them.
  * </ol>
  */
 final class GroupPort implements RaftNodeExecutor, Transport {
@@ -119,11 +116,21 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         return flow;
     }
 
-    /** Whether this replica must not take part in the election that a message belongs to. */
-    boolean isElectionBlocked(RaftMessage message) {
-        boolean election =
-                message instanceof PreVoteRequest || (message instanceof VoteRequest vote && vote.isSticky());
-        return election && (engine.now() - noVotesUntilNanos < 0 || diskHangs());
+    /** Whether this replica may take a step of an election now. */
+    boolean may(Step step) {
+        boolean hasRestarted = engine.now() - noVotesUntilNanos < 0;
+        boolean hasPromised = !owner.node().isLeaderHeartbeatTimeoutElapsed();
+        return new Eligibility(owner.elections().membership(), state(), hasRestarted, hasPromised, diskHangs())
+                .allows(step);
+    }
+
+    private State state() {
+        if (owner.applier().hangs()) {
+            return State.HANGING;
+        }
+        return owner.witness()
+                .map(witness -> witness.isNeeded() ? State.NEEDED_WITNESS : State.WITNESS)
+                .orElse(State.HEALTHY);
     }
 
     /**
@@ -143,7 +150,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
 
     /**
      * Whether a leader whose disk hangs sends nothing to a voter that it cannot hear. Behind a one-way link, heartbeats would
-     * keep that voter from challenging the {@link StalledLeader}. Its pre-votes end the silence once they arrive.
+     * keep that voter from challenging the {@link StalledLeader}. Its pre-vote requests or challenges end the silence.
      */
     private boolean letsGoOf(RaftEndpoint peer) {
         long timeoutNanos = timing.electionTimeoutNanos();
@@ -242,9 +249,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         } else {
             if (!owner.isStopped()) {
                 owner.checkLeadership();
-                owner.elections()
-                        .challenge(
-                                owner.witness().isPresent() || owner.applier().hangs());
+                owner.elections().challenge();
             }
             if (owner.leads()) {
                 withoutDelay(() -> run(new LeaderHeartbeat(owner.node())));
@@ -270,13 +275,7 @@ final class GroupPort implements RaftNodeExecutor, Transport {
 
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
-        if (isElectionBlocked(message)
-                || breaksOwnPromise(message)
-                || letsGoOf(target)
-                || (asksForVotes(message) && (!isVoter() || owner.applier().hangs()))) {
-            return;
-        }
-        if (asksForVotes(message) && !owner.witness().map(Witness::mayCampaign).orElse(true)) {
+        if (!maySend(message) || letsGoOf(target)) {
             return;
         }
         if (message instanceof VoteResponse vote && vote.isGranted()) {
@@ -320,22 +319,12 @@ final class GroupPort implements RaftNodeExecutor, Transport {
         }
     }
 
-    /**
-     * Whether a message would lead this replica to vote for itself while its {@link VotePromise} runs. MicroRaft requests
-     * pre-votes at once when the leader is missing from the committed members, which a lagging follower may not know.
-     */
-    private boolean breaksOwnPromise(RaftMessage message) {
-        return message instanceof PreVoteRequest && !owner.node().isLeaderHeartbeatTimeoutElapsed();
-    }
-
-    private static boolean asksForVotes(RaftMessage message) {
-        return (message instanceof PreVoteRequest && !StalledLeader.isChallenge(message))
-                || message instanceof VoteRequest;
-    }
-
-    /** Whether this replica is a voting member of the newest membership that it knows, committed or not. */
-    private boolean isVoter() {
-        return owner.node().state().isVotingMember(owner.node().getLocalEndpoint());
+    private boolean maySend(RaftMessage message) {
+        return switch (message) {
+            case PreVoteRequest _ -> may(StalledLeader.isChallenge(message) ? Step.CHALLENGE : Step.REQUEST_PRE_VOTES);
+            case VoteRequest request -> may(request.isSticky() ? Step.REQUEST_VOTES : Step.TAKE_OVER);
+            default -> true;
+        };
     }
 
     /** Whether a message must wait for a sync that already takes longer than a heartbeat period. */

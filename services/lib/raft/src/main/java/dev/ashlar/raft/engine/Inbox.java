@@ -15,8 +15,10 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
+import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 
+import dev.ashlar.raft.engine.Eligibility.Step;
 import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Envelope;
 import dev.ashlar.raft.wire.LeaseRenewal;
@@ -26,8 +28,8 @@ import dev.ashlar.raft.wire.ReadIndex;
  * Receives messages from peers and passes them to MicroRaft.
  *
  * <ol>
- *   <li>Drops messages for an earlier replica on this node, and messages of an election in which this replica must not
- *       take part yet. Also drops the requests of a {@link StalledLeader}.
+ *   <li>Drops and counts the messages that are for an earlier replica on this node, or that {@link Admission} or
+ *       {@link Eligibility} refuses. Also drops the requests of a {@link StalledLeader}.
  *   <li>Reports to other classes that the leader is alive, what it has committed, and which voters respond to this
  *       replica when it leads (S2).
  *   <li>Passes an offered snapshot to {@link SnapshotFetcher} first, which holds it back until the files have arrived.
@@ -70,16 +72,33 @@ final class Inbox {
 
     void receive(Envelope envelope, RaftMessage message, PeerPromise promise) {
         port.heard(message.getSender());
-        if (group.isStopped()
-                || envelope.toReplica() != group.local().replicaId()
-                || port.isElectionBlocked(message)
-                || (message instanceof InstallSnapshotRequest chunk && !chunk.isSenderLeader())
-                || (message instanceof InstallSnapshotResponse && !group.leads())
-                || echoesAnotherClock(envelope, message)
-                || (message instanceof TriggerLeaderElectionRequest
-                        && (port.diskHangs() || group.applier().hangs()))) {
-            return;
+        if (admits(envelope, message)) {
+            dispatch(envelope, message, promise);
+        } else {
+            engine.messageDropped();
         }
+    }
+
+    private boolean admits(Envelope envelope, RaftMessage message) {
+        RaftState raft = group.node().state();
+        Admission row = Admission.of(message);
+        return !group.isStopped()
+                && envelope.toReplica() == group.local().replicaId()
+                && row.admits(raft.role(), raft.term(), message.getTerm())
+                && row.admitsEcho(envelope.echoNanos(), engine.now())
+                && isEligible(message);
+    }
+
+    private boolean isEligible(RaftMessage message) {
+        return switch (message) {
+            case PreVoteRequest _ -> port.may(Step.VOTE);
+            case VoteRequest request -> port.may(request.isSticky() ? Step.VOTE : Step.VOTE_IN_TRANSFER);
+            case TriggerLeaderElectionRequest _ -> port.may(Step.TAKE_OVER);
+            default -> true;
+        };
+    }
+
+    private void dispatch(Envelope envelope, RaftMessage message, PeerPromise promise) {
         engine.touch(group);
         RaftState raft = group.node().state();
         long promiseNanos = promise.voteNanos();
@@ -92,6 +111,7 @@ final class Inbox {
         switch (message) {
             case AppendEntriesRequest request -> {
                 if (stalledLeader.ignores(raft, request, engine.now())) {
+                    engine.messageDropped();
                     return;
                 }
                 leaderHeard(request, envelope.echoNanos());
@@ -102,7 +122,7 @@ final class Inbox {
             case AppendEntriesFailureResponse refusal -> {
                 // The refusal of an earlier term's request has no sequence number. It promises nothing, and may echo
                 // the clock of an earlier process on another machine.
-                if (refusal.getFlowControlSequenceNumber() != 0) {
+                if (refusal.getTerm() == raft.term() && refusal.getFlowControlSequenceNumber() != 0) {
                     responded(refusal, refusal.getFlowControlSequenceNumber(), envelope, promiseNanos);
                 }
                 ShortLog.applyRefusal(raft, refusal);
@@ -130,14 +150,12 @@ final class Inbox {
                     group.elections().voteRefused();
                 }
             }
-            case TriggerLeaderElectionRequest _
-            when group.witness().isPresent() -> {
-                return;
-            }
             case LeaseRenewal renewal -> {
                 if (renewal.isResponse()) {
                     group.leadership().renewed(renewal.sender(), renewal.term(), envelope.echoNanos(), promiseNanos);
-                } else if (!stalledLeader.isIgnored(engine.now())) {
+                } else if (stalledLeader.isIgnored(engine.now())) {
+                    engine.messageDropped();
+                } else {
                     group.renewals().requested(renewal, envelope.sentNanos());
                 }
                 return;
@@ -157,14 +175,6 @@ final class Inbox {
                 message.getSender(), envelope.sentNanos(), () -> group.node().handle(ours));
     }
 
-    /** Whether a response that could support the lease echoes a time that this machine has not reached. */
-    private boolean echoesAnotherClock(Envelope envelope, RaftMessage message) {
-        boolean supportsLease = message instanceof AppendEntriesSuccessResponse
-                || message instanceof AppendEntriesFailureResponse
-                || (message instanceof LeaseRenewal renewal && renewal.isResponse());
-        return supportsLease && envelope.echoNanos() != 0 && envelope.echoNanos() - engine.now() > 0;
-    }
-
     private void leaderHeard(AppendEntriesRequest request, long echoNanos) {
         status.leaderCommitted(request.getCommitIndex());
         if (request.getTerm() >= group.node().state().term()) {
@@ -176,9 +186,6 @@ final class Inbox {
     }
 
     private void responded(RaftMessage response, long sequence, Envelope envelope, long promiseNanos) {
-        if (!group.leads() || response.getTerm() != group.node().state().term()) {
-            return;
-        }
         RaftEndpoint from = response.getSender();
         if (envelope.echoNanos() != 0) {
             engine.followerTimeout().recordResponseTime(engine.now() - envelope.echoNanos());
@@ -200,9 +207,7 @@ final class Inbox {
      */
     private void sendChunkIfLate(InstallSnapshotResponse response, long offeredNanos) {
         RaftState raft = group.node().state();
-        if (!group.leads()
-                || response.getTerm() != raft.term()
-                || engine.now() - offeredNanos < timing.heartbeatNanos()) {
+        if (engine.now() - offeredNanos < timing.heartbeatNanos()) {
             return;
         }
         FollowerState follower = raft.leaderState().getFollowerStateOrNull(response.getSender());
@@ -255,8 +260,6 @@ final class Inbox {
 
     private boolean follows(AppendEntriesRequest request) {
         RaftState raft = group.node().state();
-        return request.getTerm() == raft.term()
-                && raft.leaderState() == null
-                && request.getSender().equals(raft.leader());
+        return request.getTerm() == raft.term() && request.getSender().equals(raft.leader());
     }
 }

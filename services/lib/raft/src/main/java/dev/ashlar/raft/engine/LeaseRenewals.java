@@ -41,7 +41,7 @@ final class LeaseRenewals {
         RaftState raft = group.node().state();
         // Responses wait until the term is durable, and would fill the memory while the disk hangs.
         boolean isTermDurable = group.log().termSync() <= engine.outbox().durableSync();
-        if (isTermDurable && request.term() == raft.term() && request.sender().equals(raft.leader())) {
+        if (isTermDurable && request.sender().equals(raft.leader())) {
             group.node().leaderHeartbeatReceived();
             group.elections().leaderHeard(engine.now());
             port.handle(request.sender(), sentNanos, () -> port.send(request.sender(), message(true)));

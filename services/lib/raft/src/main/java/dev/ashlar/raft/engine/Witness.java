@@ -94,7 +94,7 @@ final class Witness {
     }
 
     /** Whether an election seems to need the log of this witness. */
-    boolean mayCampaign() {
+    boolean isNeeded() {
         return isRefusing() && lastRefusalNanos - firstRefusalNanos >= electionTimeoutNanos;
     }
 

@@ -11,6 +11,8 @@
  *       sync.
  *   <li>The leader's lease is calculated from the send times that a majority's responses echo. A restarted voter stays
  *       out of elections until any lease that it may have granted has expired (S2).
+ *   <li>{@link dev.ashlar.raft.engine.Admission} says which messages reach MicroRaft, and
+ *       {@link dev.ashlar.raft.engine.Eligibility} whether a replica may campaign or vote.
  *   <li>Turns also continue while the apply thread applies a heavy entry ({@link dev.ashlar.raft.engine.Applier}).
  *   <li>Snapshots are marks in the log. Their files are created when a follower needs them, and streamed on a
  *       connection of their own.

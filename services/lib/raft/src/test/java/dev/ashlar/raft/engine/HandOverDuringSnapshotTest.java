@@ -58,16 +58,18 @@ class HandOverDuringSnapshotTest extends SimScenarioTest {
     void theChunkOfAFollowerIsNoHeartbeat() {
         start(3);
         assertWrites(1);
-
         b.group(0).shrinkLog(0);
         assertWrites(1);
         RaftState raft = b.group(0).node().state();
+        long dropped = c.pulse().droppedMessages();
+
         b.group(0).node().sendSnapshotChunk(endpoint(c), raft.log().snapshotIndex(), 0);
 
         for (int step = 0; step < 100; step++) {
             cluster.world.runFor(MS / 10);
             assertThat(c.group(0).node().state().leader()).isEqualTo(endpoint(a));
         }
+        assertThat(c.pulse().droppedMessages()).isEqualTo(dropped + 1);
     }
 
     /** Followers of 0.4.0 send such echoes. */
