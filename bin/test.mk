@@ -100,9 +100,11 @@ HISTORIES_SEED ?= 1000
 # The disks of simulated stores: in memory where that has room, since each history makes and deletes thousands of files.
 HISTORIES_DIR ?= $(shell [ "$$(df -k --output=avail /dev/shm 2>/dev/null | tail -n 1)" -ge 1000000 ] 2>/dev/null && echo /dev/shm || echo /tmp)
 
-# Groups whose members change under faults, groups under overlapping faults, and twice as many histories of what the coordinators decide.
+# Groups whose members change under faults, groups under overlapping faults, also beside the last release,
+# and twice as many histories of what the coordinators decide.
 test-histories: jdk
-	$(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am -Dtest=MemberHistoriesTest,OverlappingFaultsHistoriesTest,SeededHistoriesTest \
+	$(call release_in,ASHLAR_LAST_RELEASE) && $(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am \
+	  -Dtest=MemberHistoriesTest,OverlappingFaultsHistoriesTest,LastReleaseHistories,SeededHistoriesTest \
 	  "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dsim.dir=$(HISTORIES_DIR) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.sim.histories=$(HISTORIES) -Dashlar.sim.seed=$(HISTORIES_SEED) \
 	  -Dsim.histories=$$((2 * $(HISTORIES)))
