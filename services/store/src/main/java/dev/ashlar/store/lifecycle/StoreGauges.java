@@ -95,6 +95,9 @@ public class StoreGauges {
         Gauge.builder("ashlar_engine_pause_longest_seconds", replicas, all -> pulse(all, Pulse::longestTurnMs) / 1_000)
                 .description("Longest time in the last minutes in which the engine heard no peer")
                 .register(registry);
+        FunctionCounter.builder("ashlar_engine_dropped_messages", replicas, all -> pulse(all, Pulse::droppedMessages))
+                .description("Raft messages that a replica did not admit, such as late votes")
+                .register(registry);
         FunctionCounter.builder("ashlar_engine_slow_turns", replicas, all -> pulse(all, Pulse::slowTurns))
                 .description("Turns of the engine that took more than 100 ms")
                 .register(registry);

@@ -50,6 +50,13 @@ class LayersTest {
 
     private static final String[] FRAMEWORKS = {"io.quarkus..", "io.vertx..", "io.netty..", "jakarta.."};
 
+    /** The classes of {@code raft.engine} that use MicroRaft's internals. This list may only shrink (ADR 001). */
+    private static final List<String> USERS_OF_RAFT_INTERNALS = List.of("""
+            AppendFlow CommitUpTo DamageHandOver DiskHandOver Elections FastFailover FollowerReads GroupFactory
+            GroupPort GroupState Inbox KeepAlive LeaderHeartbeat Leadership LeaseRenewals LinkHandOver LogTrim OwnCopy
+            PartOfRequest ProgressTracker RaftReplica ReadBarriers Reconfiguration ShortLog SnapshotFetcher
+            StalledLeader StatusBoard StatusParts""".split("\\s"));
+
     private static JavaClasses product;
 
     /** A rule, and the classes that break it: each has a field of the next one's type. */
@@ -132,6 +139,17 @@ class LayersTest {
                 "dev.ashlar.store.A",
                 "io.microraft.B"));
         rules.add(new Rule(
+                noClasses()
+                        .that()
+                        .haveNameNotMatching(
+                                "dev.ashlar.raft.engine.(" + String.join("|", USERS_OF_RAFT_INTERNALS) + ")([$].*)?")
+                        .should()
+                        .dependOnClassesThat()
+                        .resideInAPackage("io.microraft.impl..")
+                        .as("no further class should use io.microraft.impl"),
+                "dev.ashlar.raft.engine.InboxFilter",
+                "io.microraft.impl.B"));
+        rules.add(new Rule(
                 noClasses().should().resideInAnyPackage("..util..", "..helper..", "..manager..", "..impl.."),
                 "dev.ashlar.store.util.A"));
         rules.add(new Rule(
@@ -142,6 +160,13 @@ class LayersTest {
                                 .toArray(String[]::new)),
                 "dev.ashlar.unlisted.A"));
         return rules;
+    }
+
+    @Test
+    void everyListedClassStillUsesRaftInternals() {
+        assertThat(USERS_OF_RAFT_INTERNALS)
+                .allMatch(name -> product.get("dev.ashlar.raft.engine." + name).getDirectDependenciesFromSelf().stream()
+                        .anyMatch(used -> used.getTargetClass().getName().startsWith("io.microraft.impl.")));
     }
 
     @Test
