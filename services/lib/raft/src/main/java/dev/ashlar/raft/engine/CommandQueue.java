@@ -38,6 +38,11 @@ final class CommandQueue {
     /** Number of tenants at which the idle ones are forgotten. */
     private static final int TENANTS_MAX = 2 * Limits.SHARD_QUEUE_COMMANDS_MAX;
 
+    /** Number of tenants from which those without a command for {@link #UNUSED_NANOS} are forgotten: they may be deleted. */
+    private static final int TENANTS_KEPT = 64;
+
+    private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     /** The client of an older command has been told of a timeout. */
     private static final long WAIT_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(Limits.WRITE_TIMEOUT_MS);
 
@@ -54,6 +59,7 @@ final class CommandQueue {
     private long bytes;
     private long virtualNanos;
     private long takenNanos;
+    private long nextSweepNanos = Long.MIN_VALUE;
     private int inFlight;
     private boolean isHeavyInFlight;
     private boolean wasHeavy;
@@ -83,9 +89,7 @@ final class CommandQueue {
     }
 
     private synchronized List<Command> add(Queued queued) {
-        if (tenants.size() >= TENANTS_MAX) {
-            tenants.values().removeIf(idle -> idle.state == State.IDLE && idle.count + idle.inFlight == 0);
-        }
+        forgetIdleTenants(queued.sinceNanos);
         TenantQueue tenant = tenants.computeIfAbsent(queued.command.tenant(), first -> new TenantQueue());
         tenant.add(queued);
         account(tenant, queued, 1);
@@ -97,6 +101,20 @@ final class CommandQueue {
             schedule(tenant);
         }
         return isOverfull() ? shed(tenant) : List.of();
+    }
+
+    /** Forgetting a tenant also forgives the time that it has used, so recent tenants stay while there is room. */
+    private void forgetIdleTenants(long nowNanos) {
+        if (tenants.size() >= TENANTS_MAX) {
+            tenants.values().removeIf(TenantQueue::isIdle);
+        } else if (tenants.size() >= TENANTS_KEPT && nowNanos >= nextSweepNanos) {
+            nextSweepNanos = nowNanos + UNUSED_NANOS;
+            tenants.values().removeIf(tenant -> tenant.isIdle() && nowNanos - tenant.usedNanos >= UNUSED_NANOS);
+        }
+    }
+
+    synchronized int tenantCount() {
+        return tenants.size();
     }
 
     private void account(TenantQueue tenant, Queued queued, int sign) {

@@ -75,7 +75,15 @@ final class TenantQueue {
     /** Apply time of the latest commands over ranges. */
     private long rangeNanos;
 
+    /** Arrival of the latest command. */
+    long usedNanos;
+
+    boolean isIdle() {
+        return state == State.IDLE && count + inFlight == 0;
+    }
+
     void add(Queued queued) {
+        usedNanos = queued.sinceNanos;
         switch (queued.command.priority()) {
             case KEEP_ALIVE -> keepAlives.add(queued);
             case EXPIRY -> expiries.add(queued);

@@ -62,6 +62,17 @@ class CommandQueueTest {
     }
 
     @Test
+    void tenantsThatComeAndGoAreForgotten() {
+        for (int tenant = 0; tenant < 1_000; tenant++) {
+            nowNanos += TimeUnit.SECONDS.toNanos(1);
+            offer(tenant, "put", 1);
+            assertThat(next()).containsExactly("put");
+        }
+
+        assertThat(queue.tenantCount()).isBetween(60, 120);
+    }
+
+    @Test
     void theRowsOfAnEntryAreBoundedTogether() {
         for (int number = 1; number <= 5; number++) {
             offer(QUIET, "txn", Limits.ENTRY_ROWS_MAX / 2 + 1);
