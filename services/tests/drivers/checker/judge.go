@@ -69,6 +69,7 @@ func copyOf(reports []report.ClientReport) (copied []report.ClientReport) {
 // dropEarlierRounds removes the events from before this round, which the model does not know. etcd's watches of all keys
 // ask for revision 2, and a member that has not applied the round's first compaction still has such events.
 func (r *round) dropEarlierRounds(reports []report.ClientReport) {
+	r.checkEarlierRounds(reports)
 	for _, c := range reports {
 		for i := range c.Watch {
 			w := &c.Watch[i]
@@ -94,6 +95,38 @@ func (r *round) dropEarlierRounds(reports []report.ClientReport) {
 				}
 			}
 			w.Responses = kept
+		}
+	}
+}
+
+// checkEarlierRounds demands that all watches agree on each event from before this round, and that a watch of all keys
+// skips no revision after such an event.
+func (r *round) checkEarlierRounds(reports []report.ClientReport) {
+	type change struct {
+		revision int64
+		key      string
+	}
+	seen := map[change]model.PersistedEvent{}
+	for _, c := range reports {
+		for _, w := range c.Watch {
+			hasAllKeys := w.Request.WithPrefix && w.Request.Key == ""
+			var last int64
+			for _, response := range w.Responses {
+				for _, event := range response.Events {
+					if hasAllKeys && last > 0 && last <= r.base && event.Revision > last+1 {
+						r.problem("a watch of all keys skipped from revision %d of an earlier round to %d", last, event.Revision)
+					}
+					last = event.Revision
+					if event.Revision > r.base {
+						continue
+					}
+					id := change{event.Revision, event.Key}
+					if other, known := seen[id]; known && other != event.PersistedEvent {
+						r.problem("watches disagree on the key %q at revision %d of an earlier round", event.Key, event.Revision)
+					}
+					seen[id] = event.PersistedEvent
+				}
+			}
 		}
 	}
 }
