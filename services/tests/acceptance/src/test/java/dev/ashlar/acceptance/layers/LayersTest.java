@@ -71,8 +71,9 @@ class LayersTest {
     static void importAllModules() throws IOException {
         try (Stream<Path> poms =
                 Files.find(LocalCluster.home().resolve("services"), 3, (path, _) -> path.endsWith("pom.xml"))) {
-            List<Path> modules =
-                    poms.map(pom -> pom.resolveSibling("target/classes")).toList();
+            List<Path> modules = poms.filter(pom -> Files.isDirectory(pom.resolveSibling("src/main")))
+                    .map(pom -> pom.resolveSibling("target/classes"))
+                    .toList();
             assertThat(modules).allSatisfy(classes -> assertThat(classes).isDirectory());
             product = new ClassFileImporter()
                     .withImportOption(location -> !location.contains("/etcd/proto/"))
