@@ -74,6 +74,7 @@ public final class Control {
 
     private boolean paused;
     private volatile int formatOfCoordinators;
+    private volatile long placeShardsFromMs = Long.MIN_VALUE;
 
     /**
      * Creates a controller that is idle until the first call.
@@ -305,6 +306,7 @@ public final class Control {
                         state, observed, leading.stops().handedOver(state), repairAfterMs, nowMs, wallMs.getAsLong()))
                 : List.of(initialize);
         if (state.initialized()) {
+            commands.removeIf(command -> command instanceof ClusterCommand.PlaceShards && nowMs < placeShardsFromMs);
             commands.addAll(damageEvents(leading, state, observed));
             commands.replaceAll(command -> withCause(command, state, leading, nowMs));
         }
@@ -346,6 +348,11 @@ public final class Control {
     private void record(Session leading, String kind, String subject, String reason) {
         var unused = propose(
                 leading, group.state(), new ClusterCommand.RecordEvent(kind, subject, reason, wallMs.getAsLong()));
+    }
+
+    /** Delays the first placement of a new cluster's shards until this time of {@link #nowMs}. */
+    public void placeShardsFrom(long atMs) {
+        placeShardsFromMs = atMs;
     }
 
     /** Sets the newest data format that all coordinators read. */

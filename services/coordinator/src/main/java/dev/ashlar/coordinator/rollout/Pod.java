@@ -9,6 +9,9 @@ import dev.ashlar.coordinator.rollout.verdict.PodSample;
  *
  * @param uid empty if the pod is missing
  * @param state as in {@code PodSample}, or {@link #STOPPED}
+ * @param cause why the pod has crashed or cannot start, as far as Kubernetes tells; or empty
+ * @param hasLostNode whether its node is unreachable, or has ended its container, as by a reboot
+ * @param isInherited whether it is older than the StatefulSet, which has adopted it
  * @param ports the container's ports by name
  */
 record Pod(
@@ -17,6 +20,9 @@ record Pod(
         String revision,
         String state,
         int restarts,
+        String cause,
+        boolean hasLostNode,
+        boolean isInherited,
         String readySince,
         String ip,
         Map<String, Integer> ports) {
@@ -25,7 +31,7 @@ record Pod(
     static final String STOPPED = "SchedulingGated";
 
     static Pod missing(int ordinal) {
-        return new Pod(ordinal, "", "", "missing", 0, "", "", Map.of());
+        return new Pod(ordinal, "", "", "missing", 0, "", false, false, "", "", Map.of());
     }
 
     String name() {
@@ -44,7 +50,11 @@ record Pod(
         return state.equals("stopping");
     }
 
+    boolean isDown() {
+        return exists() && !isReady() && !isStopping();
+    }
+
     String describe() {
-        return PodSample.describe(name(), state);
+        return PodSample.describe(name(), state, cause);
     }
 }

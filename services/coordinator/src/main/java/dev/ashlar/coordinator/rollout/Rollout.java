@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 
 import dev.ashlar.coordinator.rollout.RolloutStatus.Phase;
 import dev.ashlar.coordinator.rollout.RolloutStatus.Stage;
+import dev.ashlar.coordinator.rollout.Step.Kind;
 import dev.ashlar.coordinator.rollout.verdict.PodSample;
 import dev.ashlar.coordinator.rollout.verdict.Verdict;
 
@@ -14,7 +15,8 @@ import dev.ashlar.coordinator.rollout.verdict.Verdict;
  * The next step of a rollout, as a pure function of Kubernetes, the cluster and the newest verdict.
  *
  * <ol>
- *   <li>Pods of a rejected or superseded revision return to the current revision, one at a time.
+ *   <li>Pods of a rejected or superseded revision return to the current revision, one at a time. If that
+ *       revision is only the template of a recreated StatefulSet, the pods stay as they are.
  *   <li>In a healthy cluster, the partition is lowered to the highest pod that is not updated, until its successor exists.
  *   <li>The updated pods must pass a soak before each further pod. The first with a voter of shard 0 passes half of it
  *       as a follower, and half as the leader.
@@ -29,38 +31,45 @@ final class Rollout {
     /** Bounds the rollout of a revision whose pods are evicted again and again. */
     private static final int EXTRA_REPLACEMENTS_MAX = 5;
 
-    private static final String SOAKING_AGAIN = "repeating the soak";
+    private static final String RECREATED =
+            "The StatefulSet was recreated with a template that has not passed. A deleted"
+                    + " pod returns with that template. Push the last good template, or raise " + RolloutSettings.MODE
+                    + "-skip";
 
     private final StoreSet set;
     private final ClusterFacts cluster;
     private final RolloutSettings settings;
+    private final Evidence evidence;
     private final long nowS;
     private RolloutStatus status;
 
-    private Rollout(StoreSet set, ClusterFacts cluster, RolloutSettings settings, RolloutStatus status, long nowS) {
+    private Rollout(StoreSet set, ClusterFacts cluster, RolloutSettings settings, Evidence evidence, long nowS) {
         this.set = set;
         this.cluster = cluster;
         this.settings = settings;
-        this.status = status;
+        this.evidence = evidence;
+        this.status = statusOf(set);
         this.nowS = nowS;
     }
 
-    /** @param verdicts the verdict of the soak in progress, if any */
-    static Plan decide(StoreSet set, ClusterFacts cluster, Map<Trial, Verdict> verdicts, long nowS) {
+    static Plan decide(StoreSet set, ClusterFacts cluster, Evidence evidence, long nowS) {
         RolloutSettings settings;
         try {
             settings = RolloutSettings.of(set.annotations());
         } catch (IllegalArgumentException invalid) {
             return blocked(set, invalid.getMessage(), nowS);
         }
-        return new Rollout(set, cluster, settings, statusOf(set), nowS).decide(verdicts);
+        return new Rollout(set, cluster, settings, evidence, nowS).decide();
     }
 
     /** The plan while a fault of the configuration prevents any decision. A rejection stays. */
     static Plan blocked(StoreSet set, String why, long nowS) {
         RolloutStatus status = statusOf(set);
+        Step step = Kind.MISCONFIGURED.step();
         return Plan.resting(
-                status.at(status.phase() == Phase.REJECTED ? Phase.REJECTED : Phase.HELD, "misconfigured", why, nowS));
+                status.phase() == Phase.REJECTED
+                        ? status.rejected(step, status.reason(), why, nowS)
+                        : status.at(Phase.HELD, step, why, nowS));
     }
 
     private static RolloutStatus statusOf(StoreSet set) {
@@ -70,37 +79,63 @@ final class Rollout {
         return stored.revision().equals(set.update()) && !isOutdated ? stored : stored.restart(set.update());
     }
 
-    private Plan decide(Map<Trial, Verdict> verdicts) {
+    private Plan decide() {
+        observeHistory();
         applyRetryAndSkip();
         if (status.phase() == Phase.REJECTED) {
-            return reject(status.message());
+            return reject(status.reason());
         }
         List<Pod> superseded =
                 notCurrent().stream().filter(pod -> !set.isUpdated(pod)).toList();
         if (!set.isChanging() && superseded.isEmpty()) {
-            return Plan.resting(status.at(Phase.COMPLETE, "all stores are updated", "", nowS));
+            return Plan.resting(status.at(Phase.COMPLETE, Kind.ALL_UPDATED.step(), "", nowS));
         }
         // A new or stopped cluster has no running revision to compare with, or to return to.
         if (status.stage() == Stage.UNJUDGED || cluster.voters().isEmpty() || wasStopped()) {
             return unjudged();
         }
+        if (!status.history().isCurrentProven()) {
+            // A canary could not be taken back, so only the revision that needs none may roll out.
+            return status.history().ranLast(set.update())
+                    ? unjudged()
+                    : Plan.resting(status.at(Phase.HELD, Kind.RECREATED.step(), RECREATED, nowS));
+        }
         if (!superseded.isEmpty()) {
-            return Plan.resting(waiting(
-                            "taking back an earlier revision", unreadyPod().orElse("")))
-                    .deleting(nextToTakeBack(superseded), set);
+            return takeBack(
+                    waiting(Kind.TAKING_BACK_EARLIER.step(), unreadyPod().orElse("")), superseded);
+        }
+        List<Pod> lost = set.updated().stream().filter(Pod::hasLostNode).toList();
+        if (!lost.isEmpty()) {
+            String why = "the node of " + lost.getFirst().name() + " was lost";
+            return Plan.resting(waiting(Kind.REPEATING_CANARY.step(), why)).deleting(nextToTakeBack(lost), set);
         }
         return set.updated().stream()
-                .flatMap(pod -> PodSample.crash(pod.name(), pod.state(), pod.restarts()).stream())
+                .flatMap(pod -> PodSample.crash(pod.name(), pod.state(), pod.restarts(), pod.cause()).stream())
                 .findFirst()
                 .map(this::reject)
-                .orElseGet(() -> set.next().map(next -> advance(next, verdicts)).orElseGet(this::finish));
+                .orElseGet(() -> set.next().map(this::advance).orElseGet(this::finish));
+    }
+
+    private void observeHistory() {
+        History before = status.history();
+        status = status.with(before.observe(set));
+        boolean isRecordLost = before.ran().isEmpty()
+                && before.isCurrentProven()
+                && !status.history().equals(before)
+                && set.pods().stream().anyMatch(Pod::isInherited);
+        if (isRecordLost) {
+            // Git still has the number of the last skip, which must not count as raised.
+            status = status.withSeen(settings.retry(), settings.skip());
+        }
     }
 
     private void applyRetryAndSkip() {
         if (settings.skip() > status.skip()) {
             status = status.restart(set.update()).with(Stage.UNJUDGED);
         } else if (settings.retry() > status.retry()) {
-            if (status.phase() == Phase.REJECTED && !notCurrent().isEmpty()) {
+            if (status.phase() == Phase.REJECTED
+                    && status.history().isCurrentProven()
+                    && !notCurrent().isEmpty()) {
                 return; // A pod that has crashed would fail the new attempt at once.
             }
             status = status.restart(set.update());
@@ -108,26 +143,50 @@ final class Rollout {
         status = status.withSeen(settings.retry(), settings.skip());
     }
 
-    private Plan advance(Pod next, Map<Trial, Verdict> verdicts) {
+    private Plan advance(Pod next) {
         boolean isOwnStep = List.of(stopping(next), creating(next)).contains(status.step());
         if (isOwnStep && set.partition() == next.ordinal()) {
             return awaitSuccessor(next);
         }
-        if (!set.updated().isEmpty()) {
-            Trial trial = trial();
-            return judge(next, trial, verdicts.getOrDefault(trial, Verdict.waiting("")));
+        if (set.updated().isEmpty()) {
+            return start(next);
         }
-        status = waiting("waiting to start", obstacle().orElse("")).with(Stage.FOLLOWER);
-        return obstacle().isPresent() || nowS - status.sinceS() < START_DELAY_S
+        // A soak needs every pod, and this one cannot start with the current revision. A verdict precedes the last pod.
+        if (takesFix(next) && !next.cause().isEmpty() && next.ordinal() > 0 && updatedServe()) {
+            return replace(next, "");
+        }
+        Trial trial = trial();
+        return judge(next, trial, evidence.verdicts().getOrDefault(trial, Verdict.waiting("")));
+    }
+
+    private Plan start(Pod canary) {
+        Optional<String> obstacle = takesFix(canary) ? Optional.empty() : obstacle();
+        boolean isUrgent = takesFix(canary) && !canary.cause().isEmpty();
+        if (obstacle.isEmpty() && evidence.baseline().isEmpty() && !isUrgent) {
+            obstacle = Optional.of("measuring the clients' requests for " + settings.baselineS() + " s");
+        }
+        status = waiting(Kind.WAITING_TO_START.step(), obstacle.orElse("")).with(Stage.FOLLOWER);
+        return obstacle.isPresent() || nowS - status.sinceS() < START_DELAY_S
                 ? Plan.resting(status)
-                : replace(next, "");
+                : replace(canary, "");
+    }
+
+    /** Whether the pod is an earlier canary that has not come back, so that its replacement costs no availability. */
+    private boolean takesFix(Pod next) {
+        return next.isDown()
+                && !next.hasLostNode()
+                && status.history().wasTakenBack(next)
+                && setupObstacle().isEmpty();
     }
 
     private Plan replace(Pod next, String verdict) {
         if (status.replaced() >= set.pods().size() + EXTRA_REPLACEMENTS_MAX) {
             return reject("updated pods were evicted or deleted again and again");
         }
-        return Plan.lowered(waiting(stopping(next), verdict).withReplacement(), next.ordinal());
+        return Plan.lowered(
+                waiting(stopping(next), verdict)
+                        .withReplacement(evidence.baseline().orElse(status.baseline())),
+                next.ordinal());
     }
 
     private Plan awaitSuccessor(Pod next) {
@@ -138,11 +197,14 @@ final class Rollout {
         // The safe stop waits for the updated pods, so their failure must not leave the partition lowered.
         for (Pod pod : set.updated()) {
             if (pod.state().equals("unready")) {
-                return reject(pod.name() + " has lost its readiness");
+                return reject(PodSample.lostReadiness(pod.name(), pod.cause()));
             }
         }
-        boolean updatedServe = set.updated().stream().allMatch(Pod::isReady);
-        return updatedServe ? Plan.lowered(status, next.ordinal()) : Plan.resting(status);
+        // With maxUnavailable, the StatefulSet controller replaces no pod while one is down.
+        return updatedServe()
+                ? Plan.lowered(status, next.ordinal())
+                        .deleting(Optional.of(next).filter(this::takesFix), set)
+                : Plan.resting(status);
     }
 
     private Trial trial() {
@@ -153,6 +215,9 @@ final class Rollout {
         if (status.stage() == Stage.ANY_ROLE || voters.get(true).isEmpty()) {
             return new Trial(uids, set.pods().size(), Stage.ANY_ROLE, List.of(), settings.soakS(), settings);
         }
+        if (status.stage() == Stage.RETURNING) {
+            return new Trial(uids, set.pods().size(), Stage.RETURNING, voters.get(true), settings.soakS(), settings);
+        }
         List<String> leaders = voters.get(status.stage() == Stage.LEADER);
         return new Trial(uids, set.pods().size(), status.stage(), leaders, settings.soakS() / 2, settings);
     }
@@ -162,18 +227,36 @@ final class Rollout {
         return switch (verdict.kind()) {
             case WAIT -> Plan.resting(soaking(trial, reason)).judging(trial);
             case REVERT -> reject(trial.stage() == Stage.LEADER ? "with the canary as leader, " + reason : reason);
-            // An updated leader may be the cause, so the next soak is under an old one.
-            case HOLD ->
-                Plan.resting(status.at(Phase.HELD, SOAKING_AGAIN, reason, nowS).with(Stage.FOLLOWER));
+            case HOLD -> hold(next, trial, verdict);
             case PROMOTE -> promote(next, trial, reason);
         };
     }
 
+    private Plan hold(Pod next, Trial trial, Verdict verdict) {
+        if (verdict.oldPodsFail() && status.history().isReturn(set)) {
+            if (trial.stage() == Stage.FOLLOWER) {
+                return Plan.resting(status.with(Stage.RETURNING));
+            }
+            // These pods can only forward to the failing leader.
+            if (set.updated().stream().map(Pod::name).noneMatch(cluster.voters()::contains)) {
+                return promote(next, trial, verdict.reason());
+            }
+        }
+        // An updated leader may be the cause, so the next soak is under an old one.
+        return Plan.resting(status.at(Phase.HELD, Kind.REPEATING_SOAK.step(), verdict.reason(), nowS)
+                .with(Stage.FOLLOWER));
+    }
+
     /** A held rollout stays held until a soak passes, so that its alert does not flap. */
     private RolloutStatus soaking(Trial trial, String reason) {
-        String role = trial.stage() == Stage.ANY_ROLE ? "" : " as " + RolloutStatus.word(trial.stage());
-        String step = "judging " + trial.updatedUids().size() + " of " + trial.replicas() + " stores" + role;
-        return status.step().equals(SOAKING_AGAIN) ? status : status.at(Phase.PROGRESSING, step, reason, nowS);
+        int updated = trial.updatedUids().size();
+        Step step =
+                switch (trial.stage()) {
+                    case FOLLOWER -> Kind.JUDGING_IN_ROLE.step(updated, trial.replicas(), "follower");
+                    case LEADER, RETURNING -> Kind.JUDGING_IN_ROLE.step(updated, trial.replicas(), "leader");
+                    case ANY_ROLE, UNJUDGED -> Kind.JUDGING.step(updated, trial.replicas());
+                };
+        return status.isAt(Kind.REPEATING_SOAK) ? status : status.at(Phase.PROGRESSING, step, reason, nowS);
     }
 
     private Plan promote(Pod next, Trial trial, String reason) {
@@ -182,7 +265,8 @@ final class Rollout {
         }
         Optional<String> obstacle = obstacle();
         if (obstacle.isPresent()) {
-            return Plan.resting(waiting("waiting to continue", obstacle.get())).judging(trial);
+            return Plan.resting(waiting(Kind.WAITING_TO_CONTINUE.step(), obstacle.get()))
+                    .judging(trial);
         }
         if (trial.stage() == Stage.LEADER) {
             status = status.with(Stage.ANY_ROLE);
@@ -192,30 +276,44 @@ final class Rollout {
 
     /** All pods are updated. Kubernetes makes the revision current once they are ready. */
     private Plan finish() {
-        status = waiting("starting the last store", unreadyPod().orElse(""));
+        status = waiting(Kind.STARTING_LAST.step(), unreadyPod().orElse(""));
         return status.phase() == Phase.HELD && unreadyPod().isPresent()
                 ? reject(status.message() + " after " + settings.timeoutS() + " s")
                 : Plan.resting(status);
     }
 
     private Plan reject(String reason) {
-        String step;
-        if (!set.isChanging()) {
-            step = "on all stores until the commit is reverted";
-        } else if (wasStopped()) {
-            step = "no store starts until the commit is reverted";
-        } else {
-            boolean isBack = notCurrent().isEmpty()
-                    && (unreadyPod().isEmpty() || status.step().equals("taken back"));
-            step = isBack ? "taken back" : "taking back";
+        boolean isOnAllStores = !set.isChanging() && notCurrent().isEmpty();
+        if (!status.history().isCurrentProven() && !isOnAllStores && !wasStopped()) {
+            return Plan.resting(status.rejected(Kind.RECREATED.step(), reason, RECREATED, nowS));
         }
-        return Plan.resting(status.at(Phase.REJECTED, step, reason, nowS)).deleting(nextToTakeBack(notCurrent()), set);
+        Kind kind;
+        if (!set.isChanging()) {
+            kind = Kind.ON_ALL_STORES;
+        } else if (wasStopped()) {
+            kind = Kind.NONE_STARTS;
+        } else {
+            boolean isBack = notCurrent().isEmpty() && (unreadyPod().isEmpty() || status.isAt(Kind.TAKEN_BACK));
+            kind = isBack ? Kind.TAKEN_BACK : Kind.TAKING_BACK;
+        }
+        String note = set.pods().stream()
+                .filter(pod -> kind == Kind.TAKING_BACK
+                        && set.isCurrent(pod)
+                        && pod.isDown()
+                        && !pod.cause().isEmpty())
+                .findFirst()
+                .map(pod -> "Now " + pod.describe())
+                .orElse("");
+        return takeBack(status.rejected(kind.step(), reason, note, nowS), notCurrent());
+    }
+
+    private Plan takeBack(RolloutStatus next, List<Pod> pods) {
+        return Plan.resting(next.with(next.history().takingBack(pods))).deleting(nextToTakeBack(pods), set);
     }
 
     /** A pod that serves goes only while all voters do. The safe stop then checks the quorum of each shard. */
     private Optional<Pod> nextToTakeBack(List<Pod> pods) {
-        Optional<Pod> unready =
-                pods.stream().filter(pod -> !pod.isReady() && !pod.isStopping()).findFirst();
+        Optional<Pod> unready = pods.stream().filter(Pod::isDown).findFirst();
         boolean mayGo = pods.stream().noneMatch(Pod::isStopping)
                 && set.pods().stream()
                         .allMatch(pod ->
@@ -227,26 +325,28 @@ final class Rollout {
     /** The StatefulSet controller waits for each pod to be ready, which none becomes while a majority is broken. */
     private Plan unjudged() {
         Optional<Pod> broken = set.pods().stream()
-                .filter(pod -> pod.exists() && !set.isUpdated(pod) && !pod.isReady() && !pod.isStopping())
+                .filter(pod -> pod.isDown() && !set.isUpdated(pod))
                 .findFirst();
-        String step = set.updated().size() + " of " + set.pods().size() + " stores updated without judgement";
+        Step step = Kind.UNJUDGED.step(set.updated().size(), set.pods().size());
         return Plan.lowered(waiting(step, unreadyPod().orElse("")).with(Stage.UNJUDGED), 0)
                 .deleting(broken, set);
     }
 
     /** Why no further pod may be replaced now. */
     private Optional<String> obstacle() {
+        return setupObstacle().or(this::unreadyPod).or(() -> cluster.unhealthy().values().stream()
+                .findFirst());
+    }
+
+    private Optional<String> setupObstacle() {
         if (cluster.dataFormat() < FORMAT_WITH_KEYSPACES) {
             return Optional.of("the probes need data format " + FORMAT_WITH_KEYSPACES + ": run ashlar finalize");
         }
-        return Optional.of(set.obstacle())
-                .filter(text -> !text.isEmpty())
-                .or(this::unreadyPod)
-                .or(() -> cluster.unhealthy().values().stream().findFirst());
+        return Optional.of(set.obstacle()).filter(text -> !text.isEmpty());
     }
 
     /** The status of a step that counts as held after the timeout. */
-    private RolloutStatus waiting(String step, String message) {
+    private RolloutStatus waiting(Step step, String message) {
         boolean overdue = status.step().equals(step) && nowS - status.sinceS() >= settings.timeoutS();
         return status.at(overdue ? Phase.HELD : Phase.PROGRESSING, step, message, nowS);
     }
@@ -257,19 +357,23 @@ final class Rollout {
 
     private List<Pod> notCurrent() {
         return set.pods().stream()
-                .filter(pod -> pod.exists() && !pod.revision().equals(set.current()))
+                .filter(pod -> pod.exists() && !set.isCurrent(pod))
                 .toList();
+    }
+
+    private boolean updatedServe() {
+        return set.updated().stream().allMatch(Pod::isReady);
     }
 
     private boolean wasStopped() {
         return set.pods().stream().anyMatch(pod -> pod.state().equals(Pod.STOPPED));
     }
 
-    private static String stopping(Pod pod) {
-        return "stopping " + pod.name();
+    private static Step stopping(Pod pod) {
+        return Kind.STOPPING.step(pod.name());
     }
 
-    private static String creating(Pod pod) {
-        return "creating " + pod.name();
+    private static Step creating(Pod pod) {
+        return Kind.CREATING.step(pod.name());
     }
 }

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,17 +16,16 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.coordinator.control.AdminCommands;
 import dev.ashlar.coordinator.control.Control;
 import dev.ashlar.coordinator.rollout.RolloutStatus.Phase;
-import dev.ashlar.coordinator.rollout.RolloutStatus.Stage;
 import dev.ashlar.coordinator.rollout.probe.Probes;
+import dev.ashlar.coordinator.rollout.verdict.BaselineMeter;
 import dev.ashlar.coordinator.rollout.verdict.PodSample;
 import dev.ashlar.coordinator.rollout.verdict.Soak;
 import dev.ashlar.coordinator.rollout.verdict.Thresholds;
-import dev.ashlar.coordinator.rollout.verdict.Verdict;
 import dev.ashlar.node.kubernetes.KubernetesApi;
 
 /**
  * Observes Kubernetes and the stores, and carries out the plans of {@link Rollout}, while this coordinator leads. Only
- * the soak in progress is in memory, so a new leader repeats that soak. Runs on a thread of its own.
+ * the soak or the measurement in progress is in memory, so a new leader repeats it. Runs on a thread of its own.
  */
 public final class RolloutLoop {
     private static final Logger LOG = Logger.getLogger(RolloutLoop.class);
@@ -36,23 +34,30 @@ public final class RolloutLoop {
     private static final long FIGURES_EVERY_MS = 5_000;
     private static final long TRANSFER_EVERY_MS = 3_000;
 
+    /** How long a new cluster waits to learn whether its disks must grow. It has to form without the API server too. */
+    private static final long FIRST_READ_MS = 30_000;
+
     /** The rollout as the headline and the metrics show it. */
     public record Report(Phase phase, String text) {}
 
     private record Running(Trial trial, Soak soak, long beganMs) {}
 
     private final Control control;
-    private final Supplier<StatefulSets> connect;
+    private final Vertx vertx;
+    private final ObjectMapper json;
     private final Sampler sampler;
     private final Thread thread = Thread.ofPlatform().daemon().name("rollout").unstarted(this::run);
     private volatile Optional<Report> report = Optional.empty();
     private Optional<Running> running = Optional.empty();
+    private Optional<BaselineMeter> meter = Optional.empty();
+    private String disksText = "";
     private long writtenMs;
     private long transferredMs;
 
     private RolloutLoop(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
         this.control = control;
-        this.connect = () -> new StatefulSets(new KubernetesApi(vertx, System.getenv(), KubernetesApi.ACCOUNT), json);
+        this.vertx = vertx;
+        this.json = json;
         this.sampler = new Sampler(new Probes(vertx, access, json, clusterId));
         this.writtenMs = control.nowMs();
         this.transferredMs = control.nowMs();
@@ -60,6 +65,7 @@ public final class RolloutLoop {
 
     public static RolloutLoop start(Vertx vertx, Access access, ObjectMapper json, Control control, String clusterId) {
         RolloutLoop loop = new RolloutLoop(vertx, access, json, control, clusterId);
+        loop.awaitFirstRead();
         loop.thread.start();
         return loop;
     }
@@ -85,9 +91,14 @@ public final class RolloutLoop {
     }
 
     private void runUntilFailure() throws InterruptedException {
-        try (StatefulSets kubernetes = connect.get()) {
+        Map<String, String> environment = System.getenv();
+        try (KubernetesApi api = new KubernetesApi(vertx, environment, KubernetesApi.account(environment))) {
+            Resources resources = new Resources(api, json);
+            StatefulSets kubernetes = new StatefulSets(resources);
+            RolloutRecord record = new RolloutRecord(resources);
+            Disks disks = new Disks(resources);
             while (true) {
-                Thread.sleep(turn(kubernetes) ? ACTIVE_PAUSE_MS : IDLE_PAUSE_MS);
+                Thread.sleep(turn(kubernetes, record, disks) ? ACTIVE_PAUSE_MS : IDLE_PAUSE_MS);
             }
         } catch (IOException | RuntimeException failed) {
             Optional<Report> held =
@@ -100,55 +111,86 @@ public final class RolloutLoop {
     }
 
     /** Returns whether a rollout is in progress. */
-    private boolean turn(StatefulSets kubernetes) throws IOException, InterruptedException {
+    private boolean turn(StatefulSets kubernetes, RolloutRecord record, Disks disks)
+            throws IOException, InterruptedException {
         try {
             ClusterFacts cluster = ClusterFacts.of(control.seen());
-            Optional<JsonNode> set = automaticSet(kubernetes, cluster);
-            if (set.isPresent()) {
-                JsonNode disowned = kubernetes.disown(set.get());
-                return !StatefulSets.isObserved(disowned) || step(kubernetes, disowned, cluster);
+            if (cluster.addresses().isEmpty()) {
+                awaitFirstRead();
+            }
+            Optional<JsonNode> found = stores(kubernetes, cluster);
+            if (found.isPresent()) {
+                JsonNode set = growDisks(kubernetes, disks, found.get());
+                if (StatefulSets.isAutomatic(set)) {
+                    set = kubernetes.disown(set);
+                    return !StatefulSets.isObserved(set)
+                            || step(kubernetes, record, kubernetes.annotate(set, record.missingFrom(set)), cluster);
+                }
             }
             sampler.cleanUp(cluster);
-        } catch (StatefulSets.Conflict outdated) {
+        } catch (Resources.Conflict outdated) {
             return true;
         } catch (ApiException notLeading) {
             sampler.forgetKeyspace();
+            awaitFirstRead();
         }
         report = Optional.empty();
         running = Optional.empty();
+        meter = Optional.empty();
         return false;
     }
 
+    private void awaitFirstRead() {
+        control.placeShardsFrom(control.nowMs() + FIRST_READ_MS);
+    }
+
+    /** A new cluster gets its shards only once the disks have their size, so that a restore cannot fill them first. */
+    private JsonNode growDisks(StatefulSets kubernetes, Disks disks, JsonNode set)
+            throws IOException, InterruptedException {
+        Disks.Status status = disks.grow(set);
+        control.placeShardsFrom(status.state() == Disks.State.READY ? Long.MIN_VALUE : Long.MAX_VALUE);
+        JsonNode annotated = kubernetes.annotate(set, status.annotations());
+        disksText = status.sentence();
+        if (!annotated.equals(set) && !disksText.isEmpty()) {
+            LOG.info(disksText);
+            kubernetes.record(set, status.state() == Disks.State.REFUSED, disksText);
+        }
+        return annotated;
+    }
+
     /** A switch to another environment removes the Role and the network path, perhaps in the middle of a soak. */
-    private Optional<JsonNode> automaticSet(StatefulSets kubernetes, ClusterFacts cluster)
+    private Optional<JsonNode> stores(StatefulSets kubernetes, ClusterFacts cluster)
             throws IOException, InterruptedException {
         try {
-            return kubernetes.automaticSet();
+            return kubernetes.stores();
         } catch (IOException failed) {
             sampler.cleanUp(cluster);
             throw failed;
         }
     }
 
-    private boolean step(StatefulSets kubernetes, JsonNode object, ClusterFacts cluster)
+    private boolean step(StatefulSets kubernetes, RolloutRecord record, JsonNode object, ClusterFacts cluster)
             throws IOException, InterruptedException {
         long nowS = Instant.now().getEpochSecond();
         StoreSet set;
         try {
             set = kubernetes.withPods(object);
-        } catch (StatefulSets.Forbidden forbidden) {
+        } catch (Resources.Forbidden forbidden) {
             set = StatefulSets.parse(object, List.of(), "");
             apply(kubernetes, object, set, Rollout.blocked(set, forbidden.getMessage(), nowS));
             running = Optional.empty();
             return false;
         }
-        Map<Trial, Verdict> verdicts =
-                running.map(now -> Map.of(now.trial(), now.soak().verdict())).orElse(Map.of());
-        Plan plan = Rollout.decide(set, cluster, verdicts, nowS);
-        apply(kubernetes, object, set, plan);
+        Plan plan = Rollout.decide(set, cluster, evidence(), nowS);
+        record.save(apply(kubernetes, object, set, plan), control.nowMs());
         running = running.filter(now -> plan.trial().equals(Optional.of(now.trial())));
         if (plan.trial().isPresent()) {
-            sample(set, cluster, plan.trial().get());
+            sample(set, cluster, plan.trial().get(), plan.status());
+        }
+        if (plan.status().isAt(Step.Kind.WAITING_TO_START)) {
+            measure(set, cluster);
+        } else {
+            meter = Optional.empty();
         }
         Phase phase = plan.status().phase();
         boolean isOver = phase == Phase.COMPLETE
@@ -162,6 +204,21 @@ public final class RolloutLoop {
         return !isOver;
     }
 
+    private Evidence evidence() {
+        return running.map(now -> new Evidence(
+                        Map.of(now.trial(), now.soak().verdict()),
+                        Optional.of(now.soak().nextBaseline())))
+                .orElseGet(() -> new Evidence(Map.of(), meter.flatMap(BaselineMeter::baseline)));
+    }
+
+    private void measure(StoreSet set, ClusterFacts cluster) throws InterruptedException {
+        if (meter.isEmpty()) {
+            RolloutSettings settings = RolloutSettings.of(set.annotations());
+            meter = Optional.of(new BaselineMeter(settings.baselineS(), settings.thresholds()));
+        }
+        meter.get().add(control.nowMs(), sampler.scrape(set, cluster));
+    }
+
     private static List<String> oldVoters(StoreSet set, ClusterFacts cluster) {
         return set.pods().stream()
                 .filter(pod -> pod.isReady() && !set.isUpdated(pod))
@@ -170,40 +227,46 @@ public final class RolloutLoop {
                 .toList();
     }
 
-    private void apply(StatefulSets kubernetes, JsonNode object, StoreSet set, Plan plan)
+    /** Returns the StatefulSet with the status of the plan. */
+    private JsonNode apply(StatefulSets kubernetes, JsonNode object, StoreSet set, Plan plan)
             throws IOException, InterruptedException {
         RolloutStatus before = RolloutStatus.of(set.annotations());
         RolloutStatus status = plan.status();
         boolean sameRevision = before.revision().equals(status.revision());
-        String stored = set.annotations().getOrDefault(RolloutStatus.PREFIX + "figures", "");
+        String stored = set.annotations().getOrDefault(StatefulSets.FIGURES, "");
         // The figures of a verdict stay until the next soak begins.
         String kept = plan.trial().isEmpty() ? stored : "";
         String figures = sameRevision ? running.map(now -> now.soak().figures()).orElse(kept) : "";
+        JsonNode written = object;
         // Before a deletion, the patch proves that the StatefulSet is still the one that the plan was made for.
         if (!status.equals(before)
                 || plan.partition() != set.partition()
                 || plan.delete().isPresent()
                 || (!figures.equals(stored) && control.nowMs() - writtenMs >= FIGURES_EVERY_MS)) {
-            kubernetes.write(object, plan, figures);
+            written = kubernetes.write(object, plan, figures);
             writtenMs = control.nowMs();
         }
         if (plan.delete().isPresent()) {
             kubernetes.delete(plan.delete().get());
         }
         String text = status.sentence(set.version()) + (figures.isEmpty() ? "." : " (" + figures + ").");
-        report = Optional.of(new Report(status.phase(), status.phase() == Phase.COMPLETE ? "" : text));
+        String headline = status.phase() == Phase.COMPLETE ? disksText : (text + " " + disksText).strip();
+        report = Optional.of(new Report(status.phase(), headline));
         if (!sameRevision || status.phase() != before.phase() || !status.step().equals(before.step())) {
             LOG.info(text);
             kubernetes.record(object, status.phase() == Phase.HELD || status.phase() == Phase.REJECTED, text);
         }
+        return written;
     }
 
-    private void sample(StoreSet set, ClusterFacts cluster, Trial trial) throws InterruptedException {
+    private void sample(StoreSet set, ClusterFacts cluster, Trial trial, RolloutStatus status)
+            throws InterruptedException {
         if (running.isEmpty()) {
+            sampler.forgetProbes();
             RolloutSettings settings = trial.settings();
             Thresholds limits =
                     settings.thresholds().withReplicationFactor(cluster.voters().size());
-            Soak soak = new Soak(trial.soakS(), settings.timeoutS(), limits, trial.stage() == Stage.LEADER);
+            Soak soak = new Soak(trial.soakS(), settings.timeoutS(), limits, trial.mode(), status.baseline());
             running = Optional.of(new Running(trial, soak, control.nowMs()));
         }
         preferLeader(cluster, trial.leaders());

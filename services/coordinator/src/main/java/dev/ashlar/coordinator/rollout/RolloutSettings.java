@@ -17,6 +17,7 @@ record RolloutSettings(long soakS, long timeoutS, Thresholds thresholds, long re
     static final String MODE = "ashlar.dev/rollout";
 
     private static final long DAY_MS = 86_400_000;
+    private static final long BASELINE_S_MAX = 30;
 
     /** Throws {@link IllegalArgumentException} with a message that names the bad setting. */
     static RolloutSettings of(Map<String, String> annotations) {
@@ -26,6 +27,11 @@ record RolloutSettings(long soakS, long timeoutS, Thresholds thresholds, long re
                 Thresholds.parse(annotations.getOrDefault(MODE + "-thresholds", "")),
                 number(annotations, MODE + "-retry"),
                 number(annotations, MODE + "-skip"));
+    }
+
+    /** How long the clients' requests are measured before the first pod is replaced. */
+    long baselineS() {
+        return Math.min(BASELINE_S_MAX, Math.min(soakS, timeoutS) / 2);
     }
 
     private static long seconds(Map<String, String> annotations, String name, String usual) {

@@ -1,7 +1,6 @@
 package dev.ashlar.coordinator.rollout;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,6 +19,10 @@ import dev.ashlar.coordinator.rollout.verdict.StoreMetrics;
 final class Sampler {
     private static final Logger LOG = Logger.getLogger(Sampler.class);
 
+    private interface PodTask {
+        PodSample run(Pod pod) throws InterruptedException;
+    }
+
     private final Probes probes;
     private boolean keyspaceCreated;
     private boolean keyspaceDeleted;
@@ -35,37 +38,65 @@ final class Sampler {
         keyspaceDeleted = false;
     }
 
+    /** Called before a soak, so that the counts of replaced pods do not pile up. */
+    void forgetProbes() {
+        probes.forgetCounts();
+    }
+
+    /** The metrics of each pod, without probes. */
+    List<PodSample> scrape(StoreSet set, ClusterFacts cluster) throws InterruptedException {
+        return inParallel(set, pod -> {
+            Optional<ProbeTarget> target = target(pod, cluster);
+            StoreMetrics metrics = target.isPresent() ? probes.metrics(target.get()) : StoreMetrics.UNREADABLE;
+            return podSample(pod, set, metrics, ProbeResult.notRun(""), "");
+        });
+    }
+
     List<PodSample> sample(StoreSet set, ClusterFacts cluster, Trial trial) throws InterruptedException {
-        Optional<String> unprepared = prepareKeyspace(set, cluster);
-        List<Callable<PodSample>> tasks = new ArrayList<>();
-        set.pods().forEach(pod -> tasks.add(() -> sample(pod, set, cluster, trial, unprepared)));
+        Optional<String> unprepared = prepareKeyspace(reference(set, cluster, trial));
+        // No probe is in flight during the scrapes, so the probes can be subtracted exactly.
+        List<PodSample> scraped = scrape(set, cluster);
+        List<PodSample> samples = inParallel(
+                set, pod -> probe(pod, scraped.get(pod.ordinal()).metrics(), set, cluster, trial, unprepared));
+        keyspaceMissed = samples.stream().anyMatch(pod -> pod.probes().outcome() == ProbeResult.Outcome.NO_KEYSPACE);
+        return samples;
+    }
+
+    private static List<PodSample> inParallel(StoreSet set, PodTask task) throws InterruptedException {
+        List<Callable<PodSample>> tasks = set.pods().stream()
+                .<Callable<PodSample>>map(pod -> () -> task.run(pod))
+                .toList();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<PodSample> samples = threads.invokeAll(tasks).stream()
-                    .map(task -> task.resultNow())
+            return threads.invokeAll(tasks).stream()
+                    .map(done -> done.resultNow())
                     .toList();
-            keyspaceMissed =
-                    samples.stream().anyMatch(pod -> pod.probes().detail().contains(Probes.NO_KEYSPACE));
-            return samples;
         }
     }
 
-    private PodSample sample(Pod pod, StoreSet set, ClusterFacts cluster, Trial trial, Optional<String> unprepared)
+    private PodSample probe(
+            Pod pod, StoreMetrics metrics, StoreSet set, ClusterFacts cluster, Trial trial, Optional<String> unprepared)
             throws InterruptedException {
-        Optional<ProbeTarget> target = target(pod, cluster);
-        StoreMetrics metrics = target.isPresent() ? probes.metrics(target.get()) : StoreMetrics.UNREADABLE;
         // A pod on a lost node stays ready for a while. Its silence is missing evidence, not a failed probe.
         ProbeResult result = metrics.isReadable() && unprepared.isEmpty()
-                ? probes.run(target.orElseThrow(), oldestStore(set, cluster).orElseThrow())
+                ? probes.run(
+                        target(pod, cluster).orElseThrow(),
+                        reference(set, cluster, trial).orElseThrow())
                 : ProbeResult.notRun(unprepared.orElse("it does not respond"));
         boolean shouldLead =
                 trial.leaders().indexOf(pod.name()) == 0 && !trial.leaders().contains(cluster.leader());
         String obstacle = cluster.unhealthy()
                 .getOrDefault(pod.name(), shouldLead ? pod.name() + " does not lead shard 0 yet" : "");
+        return podSample(pod, set, metrics, result, obstacle);
+    }
+
+    private static PodSample podSample(
+            Pod pod, StoreSet set, StoreMetrics metrics, ProbeResult result, String obstacle) {
         return new PodSample(
                 pod.name(),
                 set.isUpdated(pod),
                 pod.state(),
                 pod.restarts(),
+                pod.cause(),
                 pod.uid(),
                 pod.readySince(),
                 metrics,
@@ -74,10 +105,10 @@ final class Sampler {
     }
 
     /** Returns why there is no keyspace. Once it exists, a failure here must not keep the probes from finding its cause. */
-    private Optional<String> prepareKeyspace(StoreSet set, ClusterFacts cluster) throws InterruptedException {
+    private Optional<String> prepareKeyspace(Optional<ProbeTarget> reference) throws InterruptedException {
         keyspaceDeleted = false;
         try {
-            ProbeTarget store = oldestStore(set, cluster).orElseThrow(() -> new IOException("no store is ready"));
+            ProbeTarget store = reference.orElseThrow(() -> new IOException("no store is ready"));
             if (!keyspaceCreated || keyspaceMissed) {
                 probes.createKeyspace(store);
                 keyspaceCreated = true;
@@ -106,9 +137,11 @@ final class Sampler {
         }
     }
 
-    /** The lowest ordinal is updated last. */
-    private static Optional<ProbeTarget> oldestStore(StoreSet set, ClusterFacts cluster) {
-        return set.pods().stream().flatMap(pod -> target(pod, cluster).stream()).findFirst();
+    /** The store that is trusted most: an old one, unless those fail. The lowest ordinal is updated last. */
+    private static Optional<ProbeTarget> reference(StoreSet set, ClusterFacts cluster, Trial trial) {
+        List<Pod> pods =
+                trial.stage() == RolloutStatus.Stage.RETURNING ? set.pods().reversed() : set.pods();
+        return pods.stream().flatMap(pod -> target(pod, cluster).stream()).findFirst();
     }
 
     private static Optional<ProbeTarget> target(Pod pod, ClusterFacts cluster) {

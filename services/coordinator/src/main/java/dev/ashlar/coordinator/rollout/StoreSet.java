@@ -26,6 +26,10 @@ record StoreSet(
         return pod.revision().equals(update);
     }
 
+    boolean isCurrent(Pod pod) {
+        return pod.revision().equals(current);
+    }
+
     List<Pod> updated() {
         return pods.stream().filter(this::isUpdated).toList();
     }

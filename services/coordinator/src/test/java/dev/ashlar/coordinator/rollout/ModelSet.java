@@ -2,14 +2,17 @@ package dev.ashlar.coordinator.rollout;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 import dev.ashlar.coordinator.rollout.RolloutStatus.Stage;
+import dev.ashlar.coordinator.rollout.verdict.Baseline;
 import dev.ashlar.coordinator.rollout.verdict.Verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +27,9 @@ final class ModelSet {
     /** Each creation of a pod, such as {@code store-2 good}, and each verdict, such as {@code LEADER}. */
     final List<String> history = new ArrayList<>();
 
+    final Set<String> uidsOnLostNodes = new HashSet<>();
+    private final Set<String> inheritedUids = new HashSet<>();
+
     String current = "old";
     String update = "old";
     int replicas = 3;
@@ -33,7 +39,11 @@ final class ModelSet {
     Set<String> voters = Set.of("store-0", "store-1", "store-2");
     Map<String, String> unhealthy = Map.of();
     Map<Trial, Verdict> verdicts = Map.of();
+    Optional<Baseline> baseline = Optional.of(Baseline.NONE);
     boolean evidenceIsMissing;
+    /** A revision whose ConfigMap is gone, so that its new pods cannot start. */
+    String pruned = "";
+
     long nowS;
 
     ModelSet() {
@@ -45,6 +55,17 @@ final class ModelSet {
     void push(String revision) {
         update = revision;
         partition = Plan.RESTING_PARTITION;
+    }
+
+    /** As after {@code kubectl delete --cascade=orphan}: the new StatefulSet takes its template for the current revision. */
+    void recreate(String revision, boolean hasRecord) {
+        push(revision);
+        current = revision;
+        Map<String, String> record = RolloutRecord.data(annotations);
+        annotations.keySet().removeIf(name -> name.startsWith(RolloutStatus.PREFIX));
+        annotations.putAll(hasRecord ? RolloutRecord.restored(record, current) : Map.of());
+        pods.values().forEach(pod -> inheritedUids.add(pod.uid()));
+        history.clear();
     }
 
     void set(String setting, String value) {
@@ -60,10 +81,10 @@ final class ModelSet {
     }
 
     void runUntil(String step) {
-        for (int i = 0; i < 100 && !status().step().equals(step); i++) {
+        for (int i = 0; i < 100 && !status().step().text().equals(step); i++) {
             run(1);
         }
-        assertThat(status().step()).isEqualTo(step);
+        assertThat(status().step().text()).isEqualTo(step);
     }
 
     void controller() {
@@ -72,7 +93,7 @@ final class ModelSet {
             if (!pods.containsKey(i) && !revision.equals("forbidden")) {
                 history.add("store-" + i + " " + revision);
                 String state = revision.equals("stopped") ? Pod.STOPPED : "unready";
-                pods.put(i, new Pod(i, nowS + "/" + history.size(), revision, state, 0, "", "", Map.of()));
+                pods.put(i, pod(i, nowS + "/" + history.size(), revision, state));
             }
         }
         List.copyOf(pods.tailMap(replicas).keySet()).forEach(i -> state(i, "stopping"));
@@ -95,7 +116,7 @@ final class ModelSet {
         Pod pod = pods.getOrDefault(ordinal, Pod.missing(ordinal));
         if (pod.isStopping()) {
             pods.remove(ordinal);
-        } else if (pod.state().equals("unready")) {
+        } else if (pod.state().equals("unready") && !pod.revision().equals(pruned)) {
             state(ordinal, pod.revision().startsWith("crash") ? "CrashLoopBackOff" : "ready");
         }
     }
@@ -103,12 +124,18 @@ final class ModelSet {
     void coordinator() {
         List<Pod> wanted = IntStream.range(0, replicas)
                 .mapToObj(i -> pods.getOrDefault(i, Pod.missing(i)))
+                .map(pod -> pod(pod.ordinal(), pod.uid(), pod.revision(), pod.state()))
                 .toList();
         StoreSet set = new StoreSet(current, update, update, partition, Map.copyOf(annotations), wanted, obstacle);
         Plan plan = Rollout.decide(
-                set, new ClusterFacts(dataFormat, voters, voters, "", "", unhealthy, Map.of()), verdicts, ++nowS);
+                set,
+                new ClusterFacts(dataFormat, voters, voters, "", "", unhealthy, Map.of()),
+                new Evidence(verdicts, baseline),
+                ++nowS);
         boolean takesServingPod = plan.delete().filter(Pod::isReady).isPresent()
-                || (plan.partition() < partition && plan.status().stage() != Stage.UNJUDGED);
+                || (plan.partition() < partition
+                        && plan.status().stage() != Stage.UNJUDGED
+                        && !wanted.get(plan.partition()).isDown());
         if (takesServingPod) {
             assertThat(wanted)
                     .as("voters while another pod is taken down")
@@ -130,13 +157,32 @@ final class ModelSet {
         }
         history.add(trial.stage().name());
         boolean leads = set.updated().stream().anyMatch(pod -> trial.leaders().contains(pod.name()));
+        if (current.startsWith("wrong") && !(leads && trial.stage() == Stage.RETURNING)) {
+            return Verdict.holdForOldPods("old pods fail");
+        }
         return update.startsWith("wrong") || (update.startsWith("leader") && leads)
                 ? Verdict.revert("a probe has failed")
                 : Verdict.promote("no regression");
     }
 
     void state(int ordinal, String state) {
-        pods.computeIfPresent(ordinal, (i, pod) -> new Pod(i, pod.uid(), pod.revision(), state, 0, "", "", Map.of()));
+        pods.computeIfPresent(ordinal, (i, pod) -> pod(i, pod.uid(), pod.revision(), state));
+    }
+
+    private Pod pod(int ordinal, String uid, String revision, String state) {
+        String cause = revision.equals(pruned) && state.equals("unready") ? "CreateContainerConfigError" : "";
+        return new Pod(
+                ordinal,
+                uid,
+                revision,
+                state,
+                0,
+                cause,
+                uidsOnLostNodes.contains(uid),
+                inheritedUids.contains(uid),
+                "",
+                "",
+                Map.of());
     }
 
     RolloutStatus status() {

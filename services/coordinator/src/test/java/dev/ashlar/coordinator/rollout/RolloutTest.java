@@ -2,6 +2,7 @@ package dev.ashlar.coordinator.rollout;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.coordinator.rollout.RolloutStatus.Phase;
+import dev.ashlar.coordinator.rollout.verdict.Baseline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -188,6 +190,194 @@ class RolloutTest {
         set.run(50);
 
         assertThat(set.status().sentence("good")).contains("is rejected", "evicted");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"wrong, true, REJECTED", "wrong, false, HELD", "good, true, HELD", "good, false, HELD"})
+    void recreatedSetWithAnotherTemplateReplacesNoPod(String template, boolean hasRecord, Phase phase) {
+        set.set("skip", "1");
+        set.run(1);
+        release("wrong");
+
+        set.recreate(template, hasRecord);
+        set.run(PAST_TIMEOUT);
+
+        assertThat(set.history).isEmpty();
+        assertThat(set.status().phase()).isEqualTo(phase);
+        assertThat(set.status().message()).contains("A deleted pod returns with that template");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void recreatedSetReturnsToTheLastGoodRevisionAndJudgesNoOther(boolean hasRecord) {
+        set.recreate("crash", hasRecord);
+        set.run(1);
+        set.pods.remove(0);
+
+        release("good");
+        assertThat(set.revisions()).containsExactly("crash", "old", "old");
+        release("old");
+
+        assertThat(set.history).containsExactly("store-0 crash", "store-0 old");
+        assertThat(set.status().phase()).isEqualTo(Phase.COMPLETE);
+    }
+
+    @Test
+    void setThatWasDeletedWithItsPodsReturnsToTheRecordedRevision() {
+        set.pods.clear();
+        set.recreate("crash", true);
+        set.run(10);
+
+        release("old");
+
+        assertThat(set.revisions()).containsOnly("old");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void recreatedSetWithTheRunningTemplateTakesACanaryBack(boolean hasRecord) {
+        set.push("good");
+        set.runUntil("judging 1 of 3 stores as follower");
+
+        set.recreate("old", hasRecord);
+        set.run(20);
+
+        assertThat(set.history).containsExactly("store-2 old");
+    }
+
+    @Test
+    void skipRollsOutTheTemplateOfARecreatedSet() {
+        set.recreate("good", false);
+        set.run(1);
+
+        set.set("skip", "1");
+        set.run(50);
+
+        assertThat(set.revisions()).containsOnly("good");
+        assertThat(set.status().phase()).isEqualTo(Phase.COMPLETE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"old, store-2, COMPLETE", "old, store-1, COMPLETE", "good, store-2, HELD"})
+    void failingPodsHoldEveryRevisionButThePreviousOne(String revision, String voter, Phase end) {
+        set.voters = Set.of("store-0", voter);
+        set.set("skip", "1");
+        release("wrong");
+
+        release(revision);
+
+        assertThat(set.status().phase()).isEqualTo(end);
+    }
+
+    @Test
+    void rejectedCanaryThatIsStillDownTakesTheFix() {
+        set.pruned = "old";
+        release("crash");
+        String message = set.status().message();
+
+        release("good");
+
+        assertThat(String.join(", ", set.history))
+                .startsWith("store-2 crash, store-2 old, store-2 good, FOLLOWER, LEADER, store-1 good");
+        assertThat(message)
+                .isEqualTo("store-2 is in CrashLoopBackOff. Now store-2 is not ready: CreateContainerConfigError");
+    }
+
+    @Test
+    void downCanaryBelowAHealthyPodHoldsTheFix() {
+        set.pruned = "old";
+        release("crash");
+        set.replicas = 4;
+        set.run(1);
+        set.state(3, "ready");
+
+        release("good");
+
+        assertThat(set.revisions()).containsOnly("old");
+        assertThat(set.status().phase()).isEqualTo(Phase.HELD);
+    }
+
+    @Test
+    void podThatFailsLongAfterItsTakeBackIsNoCanary() {
+        release("crash");
+        set.state(2, "CrashLoopBackOff");
+
+        release("good");
+
+        assertThat(set.revisions()).containsOnly("old");
+    }
+
+    @Test
+    void twoPodsThatWereTakenBackAndCannotStartBothTakeTheFix() {
+        set.voters = Set.of("store-0", "store-1");
+        set.pruned = "old";
+        set.push("leader");
+        set.runUntil("taking back");
+        set.state(2, "CrashLoopBackOff");
+        set.state(1, "CrashLoopBackOff");
+        set.run(20);
+        set.history.clear();
+
+        release("good");
+
+        assertThat(set.history).containsExactly("store-2 good", "store-1 good", "FOLLOWER", "LEADER", "store-0 good");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"judging 1 of 3 stores as follower", "judging 1 of 3 stores as leader", "stopping store-1"})
+    void lostNodeRepeatsTheCanary(String step) {
+        set.push("good");
+        set.runUntil(step);
+
+        set.uidsOnLostNodes.add(set.pods.get(2).uid());
+        set.state(2, "unready");
+        set.run(100);
+
+        assertThat(set.history)
+                .containsSubsequence("store-2 good", "store-2 old", "store-2 good", "FOLLOWER", "LEADER");
+        assertThat(set.current).isEqualTo("good");
+    }
+
+    @Test
+    void canaryWaitsForTheBaselineWhichStaysWithItsRevision() {
+        Baseline measured = new Baseline(Map.of("", 0.00001, "http delete_range", 0.25));
+        set.baseline = Optional.empty();
+        set.push("good");
+        set.run(20);
+        assertThat(set.history).isEmpty();
+
+        set.baseline = Optional.of(measured);
+        set.runUntil("stopping store-2");
+        set.baseline = Optional.empty(); // another coordinator leads
+        set.runUntil("stopping store-0");
+
+        assertThat(set.status().baseline()).isEqualTo(measured);
+        set.annotations.put(RolloutStatus.PREFIX + "revision", "begun by a coordinator of 0.4.0");
+        assertThat(set.status().baseline()).isEqualTo(Baseline.NONE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            waiting to start                             | WAITING_TO_START
+            stopping store-2                             | STOPPING
+            creating store-2                             | CREATING
+            judging 2 of 3 stores                        | JUDGING
+            judging 1 of 3 stores as leader              | JUDGING_IN_ROLE
+            repeating the soak                           | REPEATING_SOAK
+            waiting to continue                          | WAITING_TO_CONTINUE
+            starting the last store                      | STARTING_LAST
+            1 of 3 stores updated without judgement      | UNJUDGED
+            all stores are updated                       | ALL_UPDATED
+            taking back an earlier revision              | TAKING_BACK_EARLIER
+            taking back                                  | TAKING_BACK
+            taken back                                   | TAKEN_BACK
+            on all stores until the commit is reverted   | ON_ALL_STORES
+            no store starts until the commit is reverted | NONE_STARTS
+            misconfigured                                | MISCONFIGURED
+            a step of a later version                    | UNKNOWN
+            """)
+    void releasedStepsKeepTheirText(String text, Step.Kind kind) {
+        assertThat(Step.parse(text)).isEqualTo(new Step(kind, text));
     }
 
     @Test

@@ -1,23 +1,16 @@
 package dev.ashlar.coordinator.rollout;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-
-import dev.ashlar.node.kubernetes.KubernetesApi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -28,41 +21,30 @@ class StatefulSetsTest {
             {"metadata": {"resourceVersion": "%d", "managedFields": [
               {"manager": "helm"}, {"manager": "ashlar-rollout", "fieldsV1": {"f:spec": {}}}]}}""";
 
-    private final Vertx vertx = Vertx.vertx();
     private final ObjectMapper json = new ObjectMapper();
-    private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Plan plan = Plan.lowered(RolloutStatus.of(Map.of()), 2);
-    private volatile int status = 200;
+    private ApiServerStub server;
     private StatefulSets sets;
 
     @BeforeEach
     void listen(@TempDir Path account) throws Exception {
-        Files.writeString(account.resolve("namespace"), "n");
-        HttpServer server = vertx.createHttpServer()
-                .requestHandler(request -> request.bodyHandler(body -> {
-                    requests.add(request.method() + " " + request.path() + " " + body);
-                    request.response().setStatusCode(status).end(SET.formatted(8));
-                }))
-                .listen(0, "127.0.0.1")
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get();
-        Map<String, String> environment =
-                Map.of("KUBERNETES_SERVICE_HOST", "127.0.0.1", "KUBERNETES_SERVICE_PORT", "" + server.actualPort());
-        sets = new StatefulSets(new KubernetesApi(vertx, environment, account), json);
+        server = new ApiServerStub(account, "127.0.0.1");
+        server.object = SET.formatted(8);
+        sets = new StatefulSets(server.resources);
     }
 
     @AfterEach
     void close() {
-        var unused = vertx.close();
+        server.close();
     }
 
     @Test
     void patchCarriesTheVersionThatWasReadAndLeavesThePartitionUnowned() throws Exception {
         sets.write(json.readTree(SET.formatted(7)), plan, "");
 
-        assertThat(requests.get(0)).contains("\"resourceVersion\":\"7\"", "\"partition\":2");
-        assertThat(requests.get(1)).contains("\"resourceVersion\":\"8\"", "\"managedFields\":[{\"manager\":\"helm\"}]");
+        assertThat(server.requests.get(0)).contains("\"resourceVersion\":\"7\"", "\"partition\":2");
+        assertThat(server.requests.get(1))
+                .contains("\"resourceVersion\":\"8\"", "\"managedFields\":[{\"manager\":\"helm\"}]");
     }
 
     @ParameterizedTest
@@ -81,24 +63,49 @@ class StatefulSetsTest {
 
         sets.write(json.readTree(set.formatted(before)), resting, "");
 
-        JsonNode patch = json.readTree(requests.getFirst().split(" ", 3)[2]);
+        JsonNode patch = json.readTree(server.requests.getFirst().split(" ", 3)[2]);
         assertThat(patch.findPath("status.ashlar.dev/completed").asText()).isEqualTo(patched);
     }
 
     @Test
     void outdatedPatchIsNotRepeated() {
-        status = 409;
+        server.writeStatus = 409;
 
         assertThatThrownBy(() -> sets.write(json.readTree(SET.formatted(7)), plan, ""))
-                .isInstanceOf(StatefulSets.Conflict.class);
-        assertThat(requests).hasSize(1);
+                .isInstanceOf(Resources.Conflict.class);
+        assertThat(server.requests).hasSize(1);
+    }
+
+    /** This form of 127.0.0.1 also works on a machine without IPv6. */
+    @Test
+    void apiServerMayHaveAnIpv6Address(@TempDir Path account) throws Exception {
+        try (ApiServerStub other = new ApiServerStub(account, "::ffff:7f00:1")) {
+            assertThat(other.resources.get("/version")).isPresent();
+        }
+    }
+
+    @Test
+    void roleWithoutTheRecordFailsNothingAndIsAskedAgainLater() throws Exception {
+        server.readStatus = 403;
+        server.writeStatus = 403;
+        RolloutRecord record = new RolloutRecord(server.resources);
+        JsonNode set = json.readTree(SET.formatted(7));
+
+        assertThat(record.missingFrom(set)).isEmpty();
+        record.save(set, 0);
+        record.save(set, 1_000);
+        record.save(set, 30_000);
+
+        assertThat(server.requests)
+                .filteredOn(request -> request.startsWith("PATCH"))
+                .hasSize(2);
     }
 
     @Test
     void deletionCarriesTheUidAndKeepsTheGracePeriod() throws Exception {
-        sets.delete(new Pod(2, "u", "", "ready", 0, "", "", Map.of()));
+        sets.delete(new Pod(2, "u", "", "ready", 0, "", false, false, "", "", Map.of()));
 
-        assertThat(requests)
+        assertThat(server.requests)
                 .containsExactly("DELETE /api/v1/namespaces/n/pods/store-2 {\"preconditions\":{\"uid\":\"u\"}}");
     }
 }

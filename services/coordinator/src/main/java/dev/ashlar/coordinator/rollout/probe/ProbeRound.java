@@ -7,9 +7,9 @@ import java.util.UUID;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.http.RequestOptions;
 
+import dev.ashlar.coordinator.rollout.probe.StoreCalls.ErrorResponse;
+import dev.ashlar.coordinator.rollout.probe.StoreCalls.Request;
 import dev.ashlar.coordinator.rollout.verdict.ProbeResult;
 
 /**
@@ -31,6 +31,7 @@ final class ProbeRound {
     private final String keyspace;
     private final String key = UUID.randomUUID().toString();
     private String probe = "";
+    private boolean foundKeyspace;
 
     ProbeRound(StoreCalls calls, ObjectMapper json, ProbeTarget store, String keyspace) {
         this.calls = calls;
@@ -40,39 +41,46 @@ final class ProbeRound {
     }
 
     ProbeResult run(ProbeTarget reference) throws InterruptedException {
+        KeyTableProbe keyTable = new KeyTableProbe(calls, json, reference);
         try {
             httpKeys();
             probe = "of /v1/kv";
-            new KeyTableProbe(calls, json, reference).check(store);
+            keyTable.check(store);
             if (store.etcdPort() != 0) {
                 etcdKeys();
                 etcdLeaseAndLock();
+                probe = "of the keyspace default";
+                keyTable.checkEtcd(store);
             }
             return ProbeResult.PASSED;
         } catch (WrongResult wrong) {
             return new ProbeResult(ProbeResult.Outcome.WRONG, probe + ": " + wrong.getMessage());
         } catch (IOException failed) {
-            return new ProbeResult(ProbeResult.Outcome.FAILED, probe + ": " + failed.getMessage());
+            boolean isMissing = !foundKeyspace && failed instanceof ErrorResponse response && response.status() == 409;
+            return new ProbeResult(
+                    isMissing ? ProbeResult.Outcome.NO_KEYSPACE : ProbeResult.Outcome.FAILED,
+                    probe + ": " + failed.getMessage());
         }
     }
 
     private void httpKeys() throws IOException, InterruptedException {
         String base = "/v1/keyspaces/" + keyspace;
-        try (StoreCalls.Lines watch = calls.stream(http("watch", HttpMethod.GET, base + "/watch?key=" + key), "")) {
+        try (StoreCalls.Lines watch = calls.stream(http(Call.HTTP_WATCH, base + "/watch?key=" + key), "")) {
+            foundKeyspace = true;
             watch.await("open");
-            calls.send(http("put", HttpMethod.PUT, base + "/kv/" + key), "first");
-            probe = "http watch";
+            calls.send(http(Call.HTTP_PUT, base + "/kv/" + key), "first");
+            probe = Call.HTTP_WATCH.title();
             expect(watch.await(key).replaceFirst("^data:", ""), "/value", base64("first"));
         }
-        expectEqual("the value", calls.send(http("get", HttpMethod.GET, base + "/kv/" + key), ""), "first");
+        expectEqual("the value", calls.send(http(Call.HTTP_GET, base + "/kv/" + key), ""), "first");
 
         String swap = """
                 {"if": [{"key": "%1$s", "text": "first"}], "then": [{"op": "put", "key": "%1$s", "text": "second"}]}
                 """.formatted(key);
-        expect(calls.send(http("txn", HttpMethod.POST, base + "/txn"), swap), "/succeeded", "true");
-        expect(calls.send(http("txn", HttpMethod.POST, base + "/txn"), swap), "/succeeded", "false");
+        expect(calls.send(http(Call.HTTP_TXN, base + "/txn"), swap), "/succeeded", "true");
+        expect(calls.send(http(Call.HTTP_TXN, base + "/txn"), swap), "/succeeded", "false");
 
-        String list = calls.send(http("list", HttpMethod.GET, base + "/kv?prefix=" + key), "");
+        String list = calls.send(http(Call.HTTP_LIST, base + "/kv?prefix=" + key), "");
         expect(list, "/items/0/value", base64("second"));
         expect(list, "/items/1/key", "");
     }
@@ -80,12 +88,13 @@ final class ProbeRound {
     private void etcdKeys() throws IOException, InterruptedException {
         String ofKey = "\"key\": \"" + base64(key) + "\"";
         // This read comes first: it proves that the host selects the probes' keyspace, before anything is written.
-        expect(etcd("kv/range", ofKey), "/kvs/0/value", base64("second"));
+        expect(etcd(Call.ETCD_RANGE, ofKey), "/kvs/0/value", base64("second"));
 
-        try (StoreCalls.Lines watch = calls.stream(etcdRequest("watch"), "{\"create_request\": {" + ofKey + "}}")) {
+        try (StoreCalls.Lines watch =
+                calls.stream(etcdRequest(Call.ETCD_WATCH), "{\"create_request\": {" + ofKey + "}}")) {
             watch.await("\"created\"");
-            etcd("kv/put", ofKey + ", \"value\": \"" + base64("third") + "\"");
-            probe = "etcd watch";
+            etcd(Call.ETCD_PUT, ofKey + ", \"value\": \"" + base64("third") + "\"");
+            probe = Call.ETCD_WATCH.title();
             expect(watch.await("\"events\""), "/result/events/0/kv/value", base64("third"));
         }
 
@@ -93,38 +102,37 @@ final class ProbeRound {
                 "compare": [{%1$s, "target": "VALUE", "value": "%2$s"}],
                 "success": [{"request_put": {%1$s, "value": "%3$s"}}], "failure": [{"request_range": {%1$s}}]
                 """.formatted(ofKey, base64("third"), base64("fourth"));
-        expect(etcd("kv/txn", swap), "/succeeded", "true");
-        expect(etcd("kv/txn", swap), "/responses/0/response_range/kvs/0/value", base64("fourth"));
+        expect(etcd(Call.ETCD_TXN, swap), "/succeeded", "true");
+        expect(etcd(Call.ETCD_TXN, swap), "/responses/0/response_range/kvs/0/value", base64("fourth"));
     }
 
     private void etcdLeaseAndLock() throws IOException, InterruptedException {
         String all = "\"key\": \"" + base64(key) + "\", \"range_end\": \"" + base64(key + "~") + "\"";
         long lease =
-                json.readTree(etcd("lease/grant", "\"TTL\": 60")).path("ID").asLong();
+                json.readTree(etcd(Call.ETCD_GRANT, "\"TTL\": 60")).path("ID").asLong();
         String ofLease = "\"ID\": \"" + lease + "\"";
-        expect(etcd("lease/keepalive", ofLease), "/result/TTL", "60");
+        expect(etcd(Call.ETCD_KEEP_ALIVE, ofLease), "/result/TTL", "60");
 
-        String lock = etcd("lock/lock", "\"name\": \"" + base64(key) + "\", \"lease\": \"" + lease + "\"");
+        String lock = etcd(Call.ETCD_LOCK, "\"name\": \"" + base64(key) + "\", \"lease\": \"" + lease + "\"");
         expect(lock, "/key", base64(key + "/" + Long.toHexString(lease)));
-        expect(etcd("kv/range", all), "/kvs/1/lease", Long.toString(lease));
+        expect(etcd(Call.ETCD_RANGE, all), "/kvs/1/lease", Long.toString(lease));
 
-        etcd("lease/revoke", ofLease);
-        expect(etcd("kv/range", all), "/count", "1");
+        etcd(Call.ETCD_REVOKE, ofLease);
+        expect(etcd(Call.ETCD_RANGE, all), "/count", "1");
     }
 
-    private RequestOptions http(String name, HttpMethod method, String uri) {
-        probe = "http " + name;
-        return StoreCalls.request(method, store.host(), store.httpPort(), uri);
+    private Request http(Call call, String uri) {
+        probe = call.title();
+        return Request.http(store, call, uri);
     }
 
-    private String etcd(String call, String fields) throws IOException, InterruptedException {
+    private String etcd(Call call, String fields) throws IOException, InterruptedException {
         return calls.send(etcdRequest(call), "{" + fields + "}");
     }
 
-    private RequestOptions etcdRequest(String call) {
-        probe = "etcd " + call;
-        return StoreCalls.request(HttpMethod.POST, store.host(), store.etcdPort(), "/v3/" + call)
-                .putHeader("Host", keyspace + ":" + store.etcdPort());
+    private Request etcdRequest(Call call) {
+        probe = call.title();
+        return Request.etcd(store, call, keyspace);
     }
 
     private void expect(String response, String pointer, String expected) throws IOException {

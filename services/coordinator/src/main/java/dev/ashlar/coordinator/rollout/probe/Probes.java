@@ -4,7 +4,6 @@ import java.io.IOException;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.coordinator.rollout.verdict.ProbeResult;
@@ -15,9 +14,6 @@ import dev.ashlar.coordinator.rollout.verdict.StoreMetrics;
  * a new leader finds it without any state. {@link #metrics} and {@link #run} are thread-safe.
  */
 public final class Probes {
-    /** Part of a probe's failure after somebody has deleted the keyspace: the status of the first request. */
-    public static final String NO_KEYSPACE = "http watch: 409";
-
     private static final long QUOTA_BYTES = 16 << 20;
     private static final int CLEAR_EVERY_ROUNDS = 100;
 
@@ -34,46 +30,51 @@ public final class Probes {
 
     public StoreMetrics metrics(ProbeTarget store) throws InterruptedException {
         try {
-            return StoreMetrics.parse(calls.metrics(store));
+            return StoreMetrics.parse(calls.metrics(store), calls.sentTo(store));
         } catch (IOException unreadable) {
             return StoreMetrics.UNREADABLE;
         }
     }
 
-    /** @param reference an old store, which tells what {@code /v1/kv} contains */
+    /** @param reference an old store, which tells how the keyspace {@code default} should respond */
     public ProbeResult run(ProbeTarget store, ProbeTarget reference) throws InterruptedException {
         return new ProbeRound(calls, json, store, keyspace).run(reference);
+    }
+
+    /** Drops the counts of the probes, which are kept for each pod. Later metrics cannot be compared with earlier ones. */
+    public void forgetCounts() {
+        calls.forgetSent();
     }
 
     /** Creates the keyspace unless it exists. */
     public void createKeyspace(ProbeTarget store) throws IOException, InterruptedException {
         if (!keyspaceExists(store)) {
-            send(store, HttpMethod.PUT, "/" + keyspace + "?quota_bytes=" + QUOTA_BYTES);
+            send(store, Call.CREATE_KEYSPACE, "/" + keyspace + "?quota_bytes=" + QUOTA_BYTES);
         }
     }
 
     /** Called between rounds. Empties the keyspace now and then, so that a held rollout never fills it. */
     public void limitKeyspace(ProbeTarget store) throws IOException, InterruptedException {
         if (++rounds % CLEAR_EVERY_ROUNDS == 0) {
-            send(store, HttpMethod.DELETE, "/" + keyspace + "/kv?all=true");
-            send(store, HttpMethod.POST, "/" + keyspace + "/compact");
+            send(store, Call.HTTP_CLEAR, "/" + keyspace + "/kv?all=true");
+            send(store, Call.COMPACT_KEYSPACE, "/" + keyspace + "/compact");
         }
     }
 
     public void deleteKeyspace(ProbeTarget store) throws IOException, InterruptedException {
         if (keyspaceExists(store)) {
-            send(store, HttpMethod.DELETE, "/" + keyspace);
+            send(store, Call.DELETE_KEYSPACE, "/" + keyspace);
         }
     }
 
     /** Each creation and deletion is an event in the journal, even if it changes nothing. */
     private boolean keyspaceExists(ProbeTarget store) throws IOException, InterruptedException {
-        return json.readTree(send(store, HttpMethod.GET, ""))
+        return json.readTree(send(store, Call.LIST_KEYSPACES, ""))
                 .findValuesAsText("name")
                 .contains(keyspace);
     }
 
-    private String send(ProbeTarget store, HttpMethod method, String path) throws IOException, InterruptedException {
-        return calls.send(StoreCalls.request(method, store.host(), store.httpPort(), "/v1/keyspaces" + path), "");
+    private String send(ProbeTarget store, Call call, String path) throws IOException, InterruptedException {
+        return calls.send(StoreCalls.Request.http(store, call, "/v1/keyspaces" + path), "");
     }
 }

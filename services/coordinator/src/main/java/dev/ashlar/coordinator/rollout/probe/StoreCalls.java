@@ -1,12 +1,15 @@
 package dev.ashlar.coordinator.rollout.probe;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -20,8 +23,12 @@ import io.vertx.core.parsetools.RecordParser;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.coordinator.rollout.verdict.StoreMetrics.Series;
 
-/** Blocking requests to stores, with the credentials of the peers. Thread-safe. */
+/**
+ * Blocking requests to stores, with the credentials of the peers. The stores count them as clients' requests, so they are
+ * counted here too, to be subtracted. Thread-safe.
+ */
 final class StoreCalls {
     /** Longer than a store waits for a leader, so that its own error arrives. */
     private static final int TIMEOUT_MS = 4_000;
@@ -29,6 +36,43 @@ final class StoreCalls {
     private static final int LINES_MAX = 64;
     private static final int LINE_BYTES_MAX = 16_384;
     private static final int EXCERPT_CHARS = 160;
+
+    /** A response with an error status. */
+    static final class ErrorResponse extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final int status;
+
+        ErrorResponse(int status, Buffer body) {
+            super(status + " " + excerpt(body.toString()));
+            this.status = status;
+        }
+
+        int status() {
+            return status;
+        }
+
+        /** Whether the store asks to slow down, as when the clients of a keyspace have used up its rate. */
+        static boolean isThrottled(IOException failure) {
+            return failure instanceof ErrorResponse response && response.status == 429;
+        }
+    }
+
+    record Request(ProbeTarget store, Call call, RequestOptions options) {
+        static Request http(ProbeTarget store, Call call, String uri) {
+            return new Request(store, call, request(call.verb(), store.host(), store.httpPort(), uri));
+        }
+
+        /** A request that names no keyspace. */
+        static Request etcd(ProbeTarget store, Call call) {
+            return new Request(store, call, request(call.verb(), store.host(), store.etcdPort(), call.gatewayPath()));
+        }
+
+        static Request etcd(ProbeTarget store, Call call, String keyspace) {
+            return new Request(
+                    store, call, etcd(store, call).options.putHeader("Host", keyspace + ":" + store.etcdPort()));
+        }
+    }
 
     /** A streamed response. */
     record Lines(HttpClientRequest request, BlockingQueue<String> received) implements AutoCloseable {
@@ -55,6 +99,7 @@ final class StoreCalls {
     private final Vertx vertx;
     private final Access access;
     private final HttpClient client;
+    private final Map<ProbeTarget, Map<Series, Long>> sent = new ConcurrentHashMap<>();
 
     StoreCalls(Vertx vertx, Access access) {
         this.vertx = vertx;
@@ -62,18 +107,43 @@ final class StoreCalls {
         this.client = access.client(vertx, new HttpClientOptions().setConnectTimeout(TIMEOUT_MS));
     }
 
-    static RequestOptions request(HttpMethod method, String host, int port, String uri) {
+    private static RequestOptions request(HttpMethod method, String host, int port, String uri) {
         return new RequestOptions()
                 .setMethod(method)
                 .setHost(host)
                 .setPort(port)
+                // Vert.x would omit the brackets of an IPv6 address.
+                .putHeader("Host", NetUtil.toSocketAddressString(host, port))
                 .setURI(uri)
                 .setTimeout(TIMEOUT_MS);
     }
 
     /** Returns the body of a successful response. */
-    String send(RequestOptions request, String body) throws IOException, InterruptedException {
-        return body(await(access.exchange(client, request, Buffer.buffer(body))));
+    String send(Request request, String body) throws IOException, InterruptedException {
+        return counted(
+                request,
+                access.exchange(client, request.options(), Buffer.buffer(body)).compose(StoreCalls::body));
+    }
+
+    Map<Series, Long> sentTo(ProbeTarget store) {
+        return Map.copyOf(sent.getOrDefault(store, Map.of()));
+    }
+
+    void forgetSent() {
+        sent.clear();
+    }
+
+    private <T> T counted(Request request, Future<T> response) throws IOException, InterruptedException {
+        int status = 200;
+        try {
+            return await(response);
+        } catch (IOException failed) {
+            status = failed instanceof ErrorResponse error ? error.status() : 504;
+            throw failed;
+        } finally {
+            sent.computeIfAbsent(request.store(), first -> new ConcurrentHashMap<>())
+                    .merge(request.call().series(status), 1L, Long::sum);
+        }
     }
 
     /** The management port has no TLS, so it gets no token. */
@@ -81,18 +151,18 @@ final class StoreCalls {
         RequestOptions request = request(HttpMethod.GET, store.podIp(), store.managementPort(), "/q/metrics")
                 .setSsl(false)
                 .putHeader("Accept", "text/plain");
-        return body(await(HttpAnswer.of(client.request(request), Buffer.buffer())));
+        return await(HttpAnswer.of(client.request(request), Buffer.buffer()).compose(StoreCalls::body));
     }
 
-    Lines stream(RequestOptions options, String body) throws IOException, InterruptedException {
+    Lines stream(Request watch, String body) throws IOException, InterruptedException {
         BlockingQueue<String> received = new ArrayBlockingQueue<>(LINES_MAX);
         Promise<HttpClientRequest> opened = Promise.promise();
-        vertx.runOnContext(now -> access.request(client, options)
+        vertx.runOnContext(now -> access.request(client, watch.options())
                 .compose(request -> request.send(body).compose(response -> {
                     if (response.statusCode() != 200) {
                         return response.body()
-                                .compose(text ->
-                                        Future.<HttpClientRequest>failedFuture(response.statusCode() + " " + text));
+                                .compose(text -> Future.<HttpClientRequest>failedFuture(
+                                        new ErrorResponse(response.statusCode(), text)));
                     }
                     RecordParser.newDelimited("\n", response)
                             .maxRecordSize(LINE_BYTES_MAX)
@@ -102,7 +172,7 @@ final class StoreCalls {
                 }))
                 .onComplete(opened));
         try {
-            return new Lines(await(opened.future()), received);
+            return new Lines(counted(watch, opened.future()), received);
         } catch (IOException late) {
             opened.future().onSuccess(HttpClientRequest::reset);
             throw late;
@@ -115,18 +185,19 @@ final class StoreCalls {
                 .strip();
     }
 
-    private static String body(HttpAnswer response) throws IOException {
-        if (response.status() / 100 != 2) {
-            throw new IOException(
-                    response.status() + " " + excerpt(response.body().toString()));
-        }
-        return response.body().toString();
+    private static Future<String> body(HttpAnswer response) {
+        return response.status() / 100 == 2
+                ? Future.succeededFuture(response.body().toString())
+                : Future.failedFuture(new ErrorResponse(response.status(), response.body()));
     }
 
     private static <T> T await(Future<T> result) throws IOException, InterruptedException {
         try {
             return result.toCompletionStage().toCompletableFuture().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof ErrorResponse error) {
+                throw error;
+            }
             throw new IOException(excerpt(String.valueOf(failed.getCause().getMessage())), failed);
         } catch (TimeoutException late) {
             throw new IOException("no response within " + TIMEOUT_MS + " ms", late);

@@ -10,7 +10,13 @@ public record ProbeResult(Outcome outcome, String detail) {
         FAILED,
         /** A successful response with the wrong content. */
         WRONG,
-        NOT_RUN
+        NOT_RUN,
+        /** A failure because the probes' keyspace does not exist. */
+        NO_KEYSPACE
+    }
+
+    boolean isFault() {
+        return outcome != Outcome.PASSED && outcome != Outcome.NOT_RUN;
     }
 
     public static ProbeResult notRun(String why) {

@@ -13,30 +13,35 @@ final class ProbeTally {
 
     private static final double FAILED_SHARE_MAX = 0.05;
 
-    private final boolean canaryLeads;
+    private final Soak.Mode mode;
     private int rounds;
     private int blamedRounds;
     private int unclearRounds;
     private Optional<Verdict> verdict = Optional.empty();
 
-    ProbeTally(boolean canaryLeads) {
-        this.canaryLeads = canaryLeads;
+    ProbeTally(Soak.Mode mode) {
+        this.mode = mode;
     }
 
     void add(List<PodSample> pods) {
         if (pods.stream().noneMatch(pod -> pod.updated() && pod.probes().outcome() != Outcome.NOT_RUN)) {
             return;
         }
+        // Until an updated pod leads, the probes of all pods pass through a failing one.
+        if (mode == Soak.Mode.OLD_PODS_FAIL
+                && pods.stream().anyMatch(pod -> !pod.obstacle().isEmpty())) {
+            return;
+        }
         rounds++;
         Optional<PodSample> worst = pods.stream()
-                .filter(pod -> isWrong(pod) || pod.probes().outcome() == Outcome.FAILED)
+                .filter(pod -> mode.judges(pod) && pod.probes().isFault())
                 .max(Comparator.comparing(ProbeTally::isWrong).thenComparing(PodSample::updated));
         if (worst.isEmpty() || verdict.isPresent()) {
             return;
         }
         PodSample pod = worst.get();
         // All pods have passed under an old leader, so an updated leader is to blame for the failure of any pod.
-        boolean blamed = canaryLeads
+        boolean blamed = mode == Soak.Mode.CANARY_LEADS
                 || (pod.updated()
                         && pods.stream()
                                 .anyMatch(old -> !old.updated() && old.probes().outcome() == Outcome.PASSED));
@@ -45,7 +50,7 @@ final class ProbeTally {
             verdict = Optional.of(
                     blamed
                             ? Verdict.revert(describe(pod))
-                            : Verdict.hold(describe(pod) + ". Old pods do not pass the probes"));
+                            : Verdict.holdForOldPods(describe(pod) + ". Old pods do not pass the probes"));
         }
     }
 
@@ -61,7 +66,7 @@ final class ProbeTally {
         String what =
                 switch (pod.probes().outcome()) {
                     case PASSED -> " has passed the probes";
-                    case FAILED -> " has failed the probe ";
+                    case FAILED, NO_KEYSPACE -> " has failed the probe ";
                     case WRONG -> " has returned a wrong result for the probe ";
                     case NOT_RUN -> " cannot be probed: ";
                 };

@@ -3,7 +3,9 @@ package dev.ashlar.coordinator.rollout.verdict;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Request counters and latency histograms by method, such as {@code etcd LeaseGrant}. */
@@ -14,6 +16,7 @@ final class Requests {
     enum Count {
         ALL,
         FAILED,
+        /** Refused, throttled, or with a failed precondition. */
         REFUSED,
         NOT_FOUND
     }
@@ -26,15 +29,19 @@ final class Requests {
     private final Map<Bucket, Double> buckets = new HashMap<>();
 
     /** The increase on one side between two samples. */
-    static Requests between(List<PodSample> first, List<PodSample> last, boolean updated) {
+    static Requests between(
+            List<PodSample> first, List<PodSample> last, boolean updated, Function<StoreMetrics, Requests> counted) {
         Requests increase = new Requests();
-        last.stream().filter(pod -> pod.updated() == updated).forEach(pod -> increase.add(pod, 1));
-        first.stream().filter(pod -> pod.updated() == updated).forEach(pod -> increase.add(pod, -1));
+        last.stream()
+                .filter(pod -> pod.updated() == updated)
+                .forEach(pod -> increase.add(counted.apply(pod.metrics()), 1));
+        first.stream()
+                .filter(pod -> pod.updated() == updated)
+                .forEach(pod -> increase.add(counted.apply(pod.metrics()), -1));
         return increase;
     }
 
-    private void add(PodSample pod, int sign) {
-        Requests other = pod.metrics().requests();
+    void add(Requests other, int sign) {
         other.counters.forEach((counter, value) -> counters.merge(counter, sign * value, Double::sum));
         other.buckets.forEach((bucket, value) -> buckets.merge(bucket, sign * value, Double::sum));
     }
@@ -43,7 +50,7 @@ final class Requests {
         Count count =
                 switch (outcome) {
                     case "unavailable", "unknown", "error" -> Count.FAILED;
-                    case "refused", "throttled" -> mayRefuse ? Count.ALL : Count.REFUSED;
+                    case "refused", "throttled", "precondition" -> mayRefuse ? Count.ALL : Count.REFUSED;
                     case "not_found" -> mayRefuse ? Count.ALL : Count.NOT_FOUND;
                     default -> Count.ALL;
                 };
@@ -61,12 +68,26 @@ final class Requests {
         return counters.keySet().stream().map(Counter::method).distinct().sorted();
     }
 
+    /** Never negative, although a probe without a response is subtracted even if the store has not counted it. */
     long count(String method, Count count) {
-        return Math.round(counters.getOrDefault(new Counter(method, count), 0.0));
+        return Math.max(0, Math.round(counters.getOrDefault(new Counter(method, count), 0.0)));
     }
 
     double share(String method, Count count) {
         return (double) count(method, count) / Math.max(1, count(method, Count.ALL));
+    }
+
+    boolean hasEnough(String method, Thresholds limits) {
+        return count(method, Count.ALL) >= limits.of(Thresholds.Name.MIN_REQUESTS);
+    }
+
+    /** Such as "refused 5 of 60 http put requests". */
+    String describe(String method, Count count) {
+        String verb = count == Count.NOT_FOUND
+                ? "responded \"not found\" to"
+                : count.name().toLowerCase(Locale.ROOT);
+        return verb + " " + count(method, count) + " of " + count(method, Count.ALL) + " "
+                + (method + " requests").strip();
     }
 
     /** In seconds, interpolated within a bucket as by Prometheus. */

@@ -16,6 +16,20 @@ import dev.ashlar.coordinator.rollout.verdict.Thresholds.Name;
  * and starts again when a pod is restarted, unready or unhealthy, or has an alarm. Not thread-safe.
  */
 public final class Soak {
+    /** What earlier soaks of the same revision have shown. */
+    public enum Mode {
+        /** Nothing that assigns a fault: the updated pods are compared with the old ones. */
+        COMPARE,
+        /** The same pods have passed under an old leader, and an updated pod leads now. */
+        CANARY_LEADS,
+        /** The old pods have failed under an old leader, so their failures do not count. An updated pod leads now. */
+        OLD_PODS_FAIL;
+
+        boolean judges(PodSample pod) {
+            return pod.updated() || this != OLD_PODS_FAIL;
+        }
+    }
+
     private record Sample(long atS, List<PodSample> pods) {
         static final Sample NONE = new Sample(0, List.of());
     }
@@ -23,7 +37,8 @@ public final class Soak {
     private final long soakS;
     private final long timeoutS;
     private final Thresholds limits;
-    private final boolean canaryLeads;
+    private final Mode mode;
+    private final Baseline baseline;
     private final Lag lag;
     private final ProbeTally probes;
     private final Map<String, PodSample> previous = new HashMap<>();
@@ -32,14 +47,14 @@ public final class Soak {
     private Sample newest = Sample.NONE;
     private Optional<String> fault = Optional.empty();
 
-    /** @param canaryLeads whether the same pods have passed a soak under an old leader, and an updated pod leads now */
-    public Soak(long soakS, long timeoutS, Thresholds limits, boolean canaryLeads) {
+    public Soak(long soakS, long timeoutS, Thresholds limits, Mode mode, Baseline baseline) {
         this.soakS = soakS;
         this.timeoutS = timeoutS;
         this.limits = limits;
-        this.canaryLeads = canaryLeads;
+        this.mode = mode;
+        this.baseline = baseline;
         this.lag = new Lag(limits);
-        this.probes = new ProbeTally(canaryLeads);
+        this.probes = new ProbeTally(mode);
     }
 
     /** @param atS seconds since the step began */
@@ -71,6 +86,11 @@ public final class Soak {
                 .orElseGet(() -> withoutFault(traffic));
     }
 
+    /** The baseline for the next soak. It includes the refused clients of the old pods, which will move to updated ones. */
+    public Baseline nextBaseline() {
+        return traffic().clients().nextBaseline();
+    }
+
     /** One line for people; empty before the first complete sample. */
     public String figures() {
         return lastComplete.pods().isEmpty() ? "" : traffic().figures() + "; " + probes.figures();
@@ -80,14 +100,19 @@ public final class Soak {
         String obstacles = obstacles();
         long soakedS = lastComplete.atS() - firstComplete.orElse(lastComplete).atS();
         if (soakedS >= soakS && obstacles.isEmpty()) {
-            return traffic.verdict(soakedS, canaryLeads);
+            return traffic.verdict(soakedS, mode);
         }
         if (newest.atS() - lastComplete.atS() >= timeoutS) {
+            boolean oldPodsFail = newest.pods().stream()
+                    .anyMatch(pod -> !pod.updated()
+                            && pod.metrics().isReadable()
+                            && pod.probes().outcome() != Outcome.PASSED);
             return newest.pods().stream()
                     .filter(pod -> pod.updated() && pod.state().equals("unready"))
                     .findFirst()
-                    .map(pod -> Verdict.revert(pod.name() + " is not ready after " + timeoutS + " s"))
-                    .orElse(Verdict.hold("after " + timeoutS + " s, " + obstacles));
+                    .map(pod -> Verdict.revert(
+                            PodSample.because(pod.name() + " is not ready after " + timeoutS + " s", pod.cause())))
+                    .orElse(new Verdict(Verdict.Kind.HOLD, "after " + timeoutS + " s, " + obstacles, oldPodsFail));
         }
         if (newest.atS() >= 2 * (timeoutS + soakS)) {
             return Verdict.hold("the soak was interrupted again and again");
@@ -97,17 +122,22 @@ public final class Soak {
 
     private Traffic traffic() {
         List<PodSample> first = firstComplete.orElse(lastComplete).pods();
+        List<PodSample> last = lastComplete.pods();
         return new Traffic(
-                Requests.between(first, lastComplete.pods(), true),
-                Requests.between(first, lastComplete.pods(), false),
+                Requests.between(first, last, true, StoreMetrics::requests),
+                Requests.between(first, last, false, StoreMetrics::requests),
+                new ClientTraffic(
+                        Requests.between(first, last, true, StoreMetrics::clientRequests),
+                        Requests.between(first, last, false, StoreMetrics::clientRequests),
+                        baseline,
+                        limits),
                 newest.pods().stream().anyMatch(pod -> !pod.updated()),
                 limits);
     }
 
     private static boolean interrupts(PodSample before, PodSample pod) {
         return !pod.isReady()
-                || !pod.uid().equals(before.uid())
-                || pod.restarts() != before.restarts()
+                || !pod.isSameProcess(before)
                 || !pod.obstacle().isEmpty()
                 || alarm(pod, "").isPresent();
     }
@@ -120,8 +150,10 @@ public final class Soak {
                 && before.uid().equals(pod.uid())
                 && (!pod.isReady() || !pod.readySince().equals(before.readySince()));
         return alarm(pod, "replica_")
-                .or(() -> PodSample.crash(pod.name(), pod.state(), pod.restarts()))
-                .or(() -> lostReadiness ? Optional.of(pod.name() + " has lost its readiness") : Optional.empty());
+                .or(() -> PodSample.crash(pod.name(), pod.state(), pod.restarts(), pod.cause()))
+                .or(() -> lostReadiness
+                        ? Optional.of(PodSample.lostReadiness(pod.name(), pod.cause()))
+                        : Optional.empty());
     }
 
     private static Optional<String> alarm(PodSample pod, String prefix) {
@@ -143,7 +175,7 @@ public final class Soak {
 
     private Optional<String> obstacle(PodSample pod, boolean mayBeSpare) {
         if (!pod.isReady()) {
-            return Optional.of(PodSample.describe(pod.name(), pod.state()));
+            return Optional.of(PodSample.describe(pod.name(), pod.state(), pod.cause()));
         }
         if (!pod.metrics().isReadable()) {
             return Optional.of("the metrics of " + pod.name() + " cannot be read");
@@ -155,7 +187,7 @@ public final class Soak {
                         .map(series -> "the metrics of " + pod.name() + " lack " + series))
                 .or(() -> Optional.of(pod.obstacle()).filter(text -> !text.isEmpty()))
                 .or(() -> Optional.of(pod)
-                        .filter(probed -> probed.probes().outcome() != Outcome.PASSED)
+                        .filter(probed -> mode.judges(probed) && probed.probes().outcome() != Outcome.PASSED)
                         .map(ProbeTally::describe));
     }
 }

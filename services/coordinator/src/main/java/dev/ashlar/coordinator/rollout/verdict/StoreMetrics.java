@@ -19,8 +19,27 @@ public final class StoreMetrics {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
     private static final List<String> OUTCOMES = List.of("ok", "refused", "unavailable", "unknown", "error");
 
+    /** The labels of one series of {@code ashlar_requests_total}; {@code method} begins with the API. */
+    public record Series(String method, String kind, String outcome) {
+        /** Locks and watches wait for other clients, so their latency says nothing about the store. */
+        boolean isForKeys() {
+            return !Set.of("lock", "watch", "other").contains(kind);
+        }
+
+        List<String> methods() {
+            return isForKeys() ? List.of(method, Requests.KEYS) : List.of(method);
+        }
+
+        void addTo(Requests requests, double value) {
+            // Clients contend for locks, and anybody may request a path that does not exist.
+            boolean mayRefuse = kind.equals("lock") || method.endsWith(" other");
+            methods().forEach(each -> requests.addOutcome(each, outcome, mayRefuse, value));
+        }
+    }
+
     private final boolean readable;
     private final Requests requests = new Requests();
+    private final Requests clientRequests = new Requests();
     private final Map<String, Double> revisions = new HashMap<>();
     private final Set<String> outcomes = new HashSet<>();
     private final Map<String, Boolean> alarms = new TreeMap<>();
@@ -32,38 +51,36 @@ public final class StoreMetrics {
         this.readable = readable;
     }
 
-    public static StoreMetrics parse(String page) {
+    /** @param probes the requests that this coordinator has sent to the store so far */
+    public static StoreMetrics parse(String page, Map<Series, Long> probes) {
         StoreMetrics metrics = new StoreMetrics(true);
         page.lines().map(SERIES::matcher).filter(Matcher::matches).forEach(series -> {
             Map<String, String> labels = new HashMap<>();
             LABEL.matcher(series.group(2)).results().forEach(label -> labels.put(label.group(1), label.group(2)));
             metrics.add(series.group(1), name -> labels.getOrDefault(name, ""), Double.parseDouble(series.group(3)));
         });
+        // Only the increase between two pages has a meaning, so the two counts may have begun at different times.
+        probes.forEach((series, count) -> series.addTo(metrics.clientRequests, -count.doubleValue()));
         return metrics;
     }
 
     private void add(String series, UnaryOperator<String> label, double value) {
         hasReplica |= series.startsWith("shard_");
-        String kind = label.apply("kind");
-        // Locks and watches wait for other clients, so their latency says nothing about the store.
-        boolean forKeys = !Set.of("lock", "watch", "other").contains(kind);
-        String method = label.apply("api") + " " + label.apply("method");
-        List<String> methods = forKeys ? List.of(method, Requests.KEYS) : List.of(method);
+        Series labels = new Series(
+                label.apply("api") + " " + label.apply("method"), label.apply("kind"), label.apply("outcome"));
         switch (series) {
             case "requests_total" -> {
-                String outcome = label.apply("outcome");
-                if (forKeys) {
-                    outcomes.add(outcome);
+                if (labels.isForKeys()) {
+                    outcomes.add(labels.outcome());
                 }
-                // Clients contend for locks, and anybody may request a path that does not exist.
-                boolean mayRefuse = kind.equals("lock") || method.endsWith(" other");
-                methods.forEach(each -> requests.addOutcome(each, outcome, mayRefuse, value));
+                labels.addTo(requests, value);
+                labels.addTo(clientRequests, value);
             }
             case "request_latency_seconds_bucket" -> {
                 String bound = label.apply("le").replace("+Inf", "Infinity");
-                if (forKeys && bound.matches("Infinity|\\d+(\\.\\d+)?([eE]-?\\d+)?")) {
+                if (labels.isForKeys() && bound.matches("Infinity|\\d+(\\.\\d+)?([eE]-?\\d+)?")) {
                     hasLatency |= bound.equals("Infinity");
-                    methods.forEach(each -> requests.addBucket(each, Double.parseDouble(bound), value));
+                    labels.methods().forEach(each -> requests.addBucket(each, Double.parseDouble(bound), value));
                 }
             }
             case "alarm" -> alarms.merge(label.apply("name"), value > 0, Boolean::logicalOr);
@@ -112,6 +129,11 @@ public final class StoreMetrics {
 
     Requests requests() {
         return requests;
+    }
+
+    /** The counters without the probes. */
+    Requests clientRequests() {
+        return clientRequests;
     }
 
     /** The applied revision by shard. */

@@ -1,7 +1,11 @@
 package dev.ashlar.coordinator.rollout.verdict;
 
-/** The result of a soak so far, with its reason for people. */
-public record Verdict(Kind kind, String reason) {
+/**
+ * The result of a soak so far, with its reason for people.
+ *
+ * @param oldPodsFail whether a hold is due to failures of the pods that are not updated
+ */
+public record Verdict(Kind kind, String reason, boolean oldPodsFail) {
     public enum Kind {
         /** Take another sample. */
         WAIT,
@@ -13,18 +17,22 @@ public record Verdict(Kind kind, String reason) {
     }
 
     public static Verdict waiting(String reason) {
-        return new Verdict(Kind.WAIT, reason);
+        return new Verdict(Kind.WAIT, reason, false);
     }
 
     public static Verdict promote(String reason) {
-        return new Verdict(Kind.PROMOTE, reason);
+        return new Verdict(Kind.PROMOTE, reason, false);
     }
 
     public static Verdict revert(String reason) {
-        return new Verdict(Kind.REVERT, reason);
+        return new Verdict(Kind.REVERT, reason, false);
     }
 
     public static Verdict hold(String reason) {
-        return new Verdict(Kind.HOLD, reason);
+        return new Verdict(Kind.HOLD, reason, false);
+    }
+
+    public static Verdict holdForOldPods(String reason) {
+        return new Verdict(Kind.HOLD, reason, true);
     }
 }

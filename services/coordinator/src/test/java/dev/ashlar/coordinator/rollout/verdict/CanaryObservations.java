@@ -19,8 +19,8 @@ record CanaryObservations(String clauses) {
     private static final Pattern CLAUSE = Pattern.compile("(canary|others|store-0|all|set)(?:@(\\d+)-(\\d+)?)? (.+)");
     private static final List<String> BOUNDS = List.of("0.01", "0.1", "1.0", "+Inf");
     private static final List<String> ALARMS = List.of("disk_full", "disk_slow", "replica_damaged", "replica_unusable");
-    private static final List<String> OUTCOMES =
-            List.of("ok", "not_found", "refused", "unavailable", "unknown", "error", "canceled");
+    private static final List<String> OUTCOMES = List.of(
+            "ok", "not_found", "precondition", "refused", "throttled", "unavailable", "unknown", "error", "canceled");
 
     /** The rows of the table, split into their columns. */
     static Stream<String[]> cases() throws IOException {

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.netty.util.NetUtil;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -47,6 +48,11 @@ public final class KubernetesApi implements AutoCloseable {
         this.client = vertx.createHttpClient(options);
     }
 
+    /** {@link #ACCOUNT}, or the directory that a test of a process outside a pod provides. */
+    public static Path account(Map<String, String> environment) {
+        return Path.of(environment.getOrDefault("KUBERNETES_SERVICE_ACCOUNT_DIR", ACCOUNT.toString()));
+    }
+
     /** Whether this process runs in a pod that has a token. */
     public static boolean isAvailable(Map<String, String> environment, Path account) {
         return !host(environment).isEmpty() && Files.isReadable(account.resolve("token"));
@@ -63,12 +69,25 @@ public final class KubernetesApi implements AutoCloseable {
     /** Sends JSON, which for {@code PATCH} is a merge patch. Fails only when there is no response. */
     public HttpAnswer send(HttpMethod method, String path, String json) throws IOException, InterruptedException {
         String type = method.equals(HttpMethod.PATCH) ? "application/merge-patch+json" : "application/json";
+        return send(method, path, type, json);
+    }
+
+    /** Creates or updates an object by server-side apply. Unlike a {@code POST}, a Role can permit that for one name. */
+    public HttpAnswer apply(String path, String manager, String json) throws IOException, InterruptedException {
+        return send(
+                HttpMethod.PATCH, path + "?force=true&fieldManager=" + manager, "application/apply-patch+yaml", json);
+    }
+
+    private HttpAnswer send(HttpMethod method, String path, String type, String json)
+            throws IOException, InterruptedException {
         RequestOptions request = new RequestOptions()
                 .setMethod(method)
                 .setHost(host(environment))
                 .setPort(port())
                 .setURI(path)
                 .setTimeout(TIMEOUT_MS)
+                // Vert.x would omit the brackets of an IPv6 address.
+                .putHeader("Host", NetUtil.toSocketAddressString(host(environment), port()))
                 .putHeader("Accept", "application/json")
                 .putHeader("Content-Type", type)
                 .putHeader("Authorization", "Bearer " + token());

@@ -1,0 +1,140 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/** Enlarges the stores' claims to the size in an annotation, since a StatefulSet's claim template cannot change. */
+record Disks(Resources resources) {
+    private static final String SIZE = "ashlar.dev/disk-size";
+    private static final int MESSAGE_CHARS_MAX = 500;
+    private static final Pattern QUANTITY =
+            Pattern.compile("(\\d{1,24}(?:\\.\\d{1,9})?(?:[eE]\\d{1,2})?)([KMGTPE]i|[mkMGTPE]?)");
+
+    /** From best to worst. */
+    enum State {
+        READY,
+        GROWING,
+        REFUSED
+    }
+
+    /** @param size the annotation that this status is about; empty if there is none */
+    record Status(String size, State state, String message) {
+        Status {
+            message = Text.head(message, MESSAGE_CHARS_MAX);
+        }
+
+        Map<String, String> annotations() {
+            return Map.of(
+                    RolloutStatus.PREFIX + "disk-size", size,
+                    RolloutStatus.PREFIX + "disks", size.isEmpty() ? "" : RolloutStatus.word(state),
+                    RolloutStatus.PREFIX + "disks-message", message);
+        }
+
+        /** Empty if all claims have their size. */
+        String sentence() {
+            return switch (state) {
+                case READY -> "";
+                case GROWING -> "The disks are growing to " + size + ": " + message + ".";
+                case REFUSED -> "The disks cannot grow: " + message + ".";
+            };
+        }
+    }
+
+    /** Requests the size for each claim that lacks it, and returns the status of the worst claim. */
+    Status grow(JsonNode set) throws InterruptedException {
+        String size = Resources.annotations(set).getOrDefault(SIZE, "");
+        Status worst = new Status(size, State.READY, "");
+        if (size.isEmpty()) {
+            return worst;
+        }
+        if (bytes(size).signum() == 0) {
+            return new Status(size, State.REFUSED, SIZE + " is '" + size + "'; it must be a size, such as 10Gi");
+        }
+        for (int ordinal = 0; ordinal < set.at("/spec/replicas").asInt(); ordinal++) {
+            String name = "data-" + Pod.missing(ordinal).name();
+            Status status;
+            try {
+                status = grow(name, size);
+            } catch (Resources.Forbidden forbidden) {
+                status = refused(name, size, forbidden.reason());
+            } catch (IOException failed) {
+                status = new Status(size, State.GROWING, failed.getMessage());
+            }
+            worst = status.state().compareTo(worst.state()) > 0 ? status : worst;
+        }
+        return worst;
+    }
+
+    private Status grow(String name, String size) throws IOException, InterruptedException {
+        String path = resources.corePath("persistentvolumeclaims/" + name);
+        Optional<JsonNode> found = resources.get(path);
+        if (found.isEmpty()) {
+            return new Status(size, State.GROWING, name + " does not exist yet");
+        }
+        JsonNode claim = found.get();
+        String capacity = claim.at("/status/capacity/storage").asText();
+        int surplus =
+                bytes(claim.at("/spec/resources/requests/storage").asText()).compareTo(bytes(size));
+        boolean isBound = claim.at("/status/phase").asText().equals("Bound");
+        if (isBound ? bytes(capacity).compareTo(bytes(size)) >= 0 : surplus >= 0) {
+            return new Status(size, State.READY, "");
+        }
+        if (!isBound) {
+            return new Status(size, State.GROWING, name + " is not bound yet");
+        }
+        boolean isInfeasible =
+                claim.at("/status/allocatedResourceStatuses/storage").asText().endsWith("Infeasible");
+        // Kubernetes lets a request that the driver cannot meet be lowered again.
+        if (surplus < 0 || (surplus > 0 && isInfeasible)) {
+            ObjectNode patch = resources.json().createObjectNode();
+            patch.withObject("/spec/resources/requests").put("storage", size);
+            resources.patch(path, claim, patch);
+        } else if (isInfeasible) {
+            return refused(name, size, "the size is infeasible" + conditions(claim));
+        }
+        return new Status(size, State.GROWING, name + " has " + capacity + conditions(claim));
+    }
+
+    private static Status refused(String name, String size, String why) {
+        return new Status(
+                size, State.REFUSED, name + " keeps its size (" + why + "). Remove the cause, or lower " + SIZE);
+    }
+
+    private static String conditions(JsonNode claim) {
+        return claim.at("/status/conditions")
+                .valueStream()
+                .filter(condition -> condition.path("status").asText().equals("True"))
+                .map(condition -> "; "
+                        + condition
+                                .path(condition.has("message") ? "message" : "type")
+                                .asText())
+                .collect(Collectors.joining());
+    }
+
+    /** The value of a Kubernetes quantity, or 0 for other text. The API server turns 1.1Gi into thousandths of bytes. */
+    private static BigDecimal bytes(String quantity) {
+        Matcher parts = QUANTITY.matcher(quantity);
+        if (!parts.matches()) {
+            return BigDecimal.ZERO;
+        }
+        BigDecimal number = new BigDecimal(parts.group(1));
+        String unit = parts.group(2);
+        return switch (unit) {
+            case "" -> number;
+            case "m" -> number.movePointLeft(3);
+            default -> {
+                int power = "KMGTPE".indexOf(Character.toUpperCase(unit.charAt(0))) + 1;
+                yield number.multiply(
+                        BigDecimal.valueOf(unit.endsWith("i") ? 1_024 : 1_000).pow(power));
+            }
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package dev.ashlar.coordinator.rollout;
+
+import java.io.IOException;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class PodJsonTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            store | CreateContainerConfigError | is not ready: CreateContainerConfigError: why
+            store | ImagePullBackOff           | is in ImagePullBackOff: why
+            store | CrashLoopBackOff           | is in CrashLoopBackOff: OOMKilled, exit code 137
+            proxy | CrashLoopBackOff           | is not ready: container proxy: OOMKilled, exit code 137
+            """)
+    void waitingContainerShowsItsCause(String name, String reason, String text) throws IOException {
+        Pod pod = pod("""
+                "containerStatuses": [{"name": "%s", "state": {"waiting": {"reason": "%s", "message": "why"}},
+                  "lastState": {"terminated": {"reason": "OOMKilled", "exitCode": 137}}}]""".formatted(name, reason));
+
+        assertThat(pod.describe()).isEqualTo("store-2 " + text);
+    }
+
+    @Test
+    void unschedulablePodShowsItsCause() throws IOException {
+        Pod pod = pod("""
+                "conditions": [{"type": "PodScheduled", "reason": "Unschedulable", "message": "3 Insufficient cpu"}]""");
+
+        assertThat(pod.describe()).isEqualTo("store-2 is not ready: Unschedulable: 3 Insufficient cpu");
+    }
+
+    @Test
+    void endOfTheLogIsOneShortLineWithoutStackFrames() throws IOException {
+        String log = "😀".repeat(500) + "\nbad\033value!\n" + "\tat a.B.c(B.java:1)\n".repeat(30) + "\t... 3 more\n";
+
+        Pod pod = pod("""
+                "containerStatuses": [{"name": "store",
+                  "state": {"terminated": {"reason": "Error", "exitCode": 1, "message": %s}}}]""".formatted(JSON.writeValueAsString(log)));
+
+        assertThat(pod.cause()).matches("Error, exit code 1, last log lines: +(😀){183} / bad value!");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "False, '',                     True,  '',      true",
+        "True,  '',                     True,  Unknown, true",
+        "False, ContainersNotReady,     False, Error,   false",
+        "False, ReadinessGatesNotReady, True,  '',      false",
+        "True,  '',                     True,  '',      false"
+    })
+    void lostNodeDiffersFromAFailedStore(String ready, String why, String containers, String ended, boolean isLost)
+            throws IOException {
+        Pod pod = pod("""
+                "conditions": [{"type": "Ready", "status": "%s", "reason": "%s"}, {"type": "ContainersReady", "status": "%s"}],
+                "containerStatuses": [{"name": "store", "lastState": {"terminated": {"reason": "%s"}}}]""".formatted(ready, why, containers, ended));
+
+        assertThat(pod.hasLostNode()).isEqualTo(isLost);
+    }
+
+    private static Pod pod(String status) throws IOException {
+        return new PodJson(JSON.readTree("{\"status\": {" + status + "}}")).toPod(2, JSON.createObjectNode());
+    }
+}
