@@ -23,6 +23,11 @@
       <groupId>dev.ashlar</groupId>
       <artifactId>ashlar-backup</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.graalvm.sdk</groupId>
+      <artifactId>nativeimage</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- Profiles of `aws sso login`; ssooidc renews their tokens. The Jobs have no such login, so the store lacks both. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

@@ -9,6 +9,7 @@ import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.Tls;
+import dev.ashlar.client.http.TokenFile;
 
 /** How a client reaches its cluster. One thread. */
 public final class AshlarClientBuilder {
@@ -16,6 +17,7 @@ public final class AshlarClientBuilder {
 
     private String endpoints = "http://127.0.0.1:8080";
     private Optional<String> token = Optional.empty();
+    private Optional<Path> tokenFile = Optional.empty();
     private Optional<SSLContext> trust = Optional.empty();
     private Duration timeout = TIMEOUT;
     private Optional<Connection> connection = Optional.empty();
@@ -62,6 +64,12 @@ public final class AshlarClientBuilder {
         return this;
     }
 
+    /** A file with the bearer token, in place of {@link #token}. The client rereads it, so the token can be rotated. */
+    public AshlarClientBuilder tokenFile(Path file) {
+        tokenFile = Optional.of(file);
+        return this;
+    }
+
     /**
      * The keyspace that has the keys; without it, the client uses those of {@code /v1/kv}. A keyspace other than {@code default} of
      * a cluster with one shard refuses times to live, and every keyspace refuses locks.
@@ -105,7 +113,8 @@ public final class AshlarClientBuilder {
     public AshlarClient build() {
         Connection given =
                 connection.orElseGet(() -> new Connection(Endpoints.parse(endpoints), token, trust, timeout));
-        Connection made = keyspace.map(given::in).orElse(given);
+        Connection scoped = keyspace.map(given::in).orElse(given);
+        Connection made = tokenFile.map(TokenFile::open).map(scoped::with).orElse(scoped);
         ApiClient api = brief ? ApiClient.brief(made) : patient ? ApiClient.patient(made) : ApiClient.impatient(made);
         return new AshlarClient(new Sender(made, api, toLeaders, gather));
     }

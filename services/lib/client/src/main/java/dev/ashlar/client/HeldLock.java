@@ -1,10 +1,9 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.LockRequests;
 
 /**
  * A lock that was acquired. It is held until it is released or its time runs out, whichever comes first; {@link #keep} or
@@ -13,24 +12,17 @@ import dev.ashlar.client.error.AshlarException;
  * share it.
  */
 public final class HeldLock implements AutoCloseable {
-    private static final long PAUSE_MS = 200;
-
     private final Locks locks;
     private final Fence fence;
-    private final String owner;
-    private final Duration ttl;
-    private volatile long askedNanos;
-    /** Open when it was released or lost, and is kept no more. */
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final LockRequests requests;
+    private final Renewal renewal;
 
-    private volatile boolean released;
-
-    HeldLock(Locks locks, Fence fence, String owner, Duration ttl, long askedNanos) {
+    HeldLock(Locks locks, Fence fence, LockRequests requests, Duration ttl, long sentNanos) {
         this.locks = locks;
         this.fence = fence;
-        this.owner = owner;
-        this.ttl = ttl;
-        this.askedNanos = askedNanos;
+        this.requests = requests;
+        this.renewal = new Renewal(
+                "lock-" + fence.lock(), ttl, sentNanos, limit -> locks.renew(requests, fence.token(), limit));
     }
 
     public String name() {
@@ -39,7 +31,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Who holds it: one for each acquisition unless the caller named one. */
     public String owner() {
-        return owner;
+        return requests.owner();
     }
 
     /** Larger for every later holder. */
@@ -54,7 +46,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** How long it is certainly held yet, by the clock of this process; zero or less when it may have been lost. */
     public Duration left() {
-        return ttl.minusNanos(System.nanoTime() - askedNanos);
+        return renewal.left();
     }
 
     /**
@@ -62,12 +54,7 @@ public final class HeldLock implements AutoCloseable {
      * it.
      */
     public boolean renew() {
-        long nowNanos = System.nanoTime();
-        boolean held = locks.renew(this, ttl);
-        if (held) {
-            askedNanos = nowNanos;
-        }
-        return held;
+        return renewal.renew();
     }
 
     /**
@@ -76,57 +63,14 @@ public final class HeldLock implements AutoCloseable {
      * @param lost runs once, on one of them, when it was lost or may have been: at the latest when its time is over
      */
     public HeldLock keep(Runnable lost) {
-        start("renews", this::renewUntilOver);
-        start("ends", () -> tellWhenLost(lost));
+        renewal.keep(lost);
         return this;
-    }
-
-    private void start(String what, Runnable task) {
-        Thread thread = new Thread(task, "ashlar-lock-" + what + "-" + name());
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    /** A call may take longer than the lock is held, so somebody else looks at the clock. */
-    private void renewUntilOver() {
-        Duration third = ttl.dividedBy(3);
-        try {
-            while (!over.await(
-                    Math.max(PAUSE_MS, left().minus(third).minus(third).toMillis()), TimeUnit.MILLISECONDS)) {
-                try {
-                    if (!renew()) {
-                        over.countDown();
-                    }
-                } catch (AshlarException unanswered) {
-                    // The next try may still be in time.
-                }
-            }
-        } catch (InterruptedException never) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void tellWhenLost(Runnable lost) {
-        try {
-            for (long leftMs = left().toMillis(); leftMs > 0; leftMs = left().toMillis()) {
-                if (over.await(leftMs, TimeUnit.MILLISECONDS)) {
-                    break;
-                }
-            }
-            over.countDown();
-            if (!released) {
-                lost.run();
-            }
-        } catch (InterruptedException never) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Lets it go. False when it was not held any more, or when that cannot be told. */
     public boolean release() {
-        released = true;
-        over.countDown();
-        return locks.release(this);
+        renewal.stop();
+        return locks.release(requests, renewal);
     }
 
     /** Releases it; when nobody can be asked, its time ends it, and what was done while it was held is done. */

@@ -1,56 +1,65 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.LockRequests;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
-import dev.ashlar.client.http.Utf8;
 
 /**
  * Calls for locks.
  *
  * <ol>
- *   <li>Waiting is done in slices, so that each request is short and a store that stops in between does not matter.
- *   <li>A try that is repeated is asked by the same owner, so it gets the same lock under the same token.
+ *   <li>A response does not say when during the wait the TTL began. So a lock whose request took more than a third of
+ *       the TTL is renewed before the caller gets it.
  *   <li>A renewal that comes back with another token was too late: the lock had run out, and another may have held it.
  *       What it acquired is released.
  * </ol>
  */
 final class Locks {
-    private static final long SLICE_MS_MAX = 30_000;
-    private static final int REFUSED = 409;
     private static final int NOT_FOUND = 404;
 
     private final Sender sender;
-    private final long sliceMsMax;
+    private final Duration timeout;
 
     Locks(Sender sender, Duration timeout) {
         this.sender = sender;
-        this.sliceMsMax = Math.min(SLICE_MS_MAX, Math.max(100, timeout.toMillis() / 4));
+        this.timeout = timeout;
     }
 
     Optional<HeldLock> acquire(String name, String owner, Duration ttl, Duration wait) {
-        long endNanos = System.nanoTime() + wait.toNanos();
-        while (true) {
-            long nowNanos = System.nanoTime();
-            long leftMs = Math.max(0, (endNanos - nowNanos) / 1_000_000);
-            Answer answer = ask(name, owner, ttl, Math.min(sliceMsMax, leftMs));
-            if (answer.ok()) {
-                return Optional.of(new HeldLock(this, new Fence(name, token(answer)), owner, ttl, nowNanos));
+        LockRequests requests = new LockRequests(name, owner, ttl.toMillis() + "ms");
+        AtomicLong sentNanos = new AtomicLong();
+        Answer answer = requests.await(wait, timeout, call -> {
+            sentNanos.set(System.nanoTime());
+            Answer waited = sender.send(call, name);
+            if (!waited.ok() || System.nanoTime() - sentNanos.get() <= ttl.toNanos() / 3) {
+                return waited;
             }
-            if (answer.status() != REFUSED) {
-                throw Problem.of(answer);
-            }
-            if (leftMs <= sliceMsMax) {
-                return Optional.empty();
-            }
+            sentNanos.set(System.nanoTime());
+            return renewAfterWait(requests, ttl);
+        });
+        return decided(answer).ok()
+                ? Optional.of(new HeldLock(this, new Fence(name, token(answer)), requests, ttl, sentNanos.get()))
+                : Optional.empty();
+    }
+
+    /** The lock was acquired, so no failure may claim that nothing was done. */
+    private Answer renewAfterWait(LockRequests requests, Duration ttl) {
+        try {
+            return decided(sender.send(requests.renew(), requests.name(), Renewal.attemptLimit(ttl)));
+        } catch (AshlarException failed) {
+            throw new UnknownOutcomeException(
+                    "the lock was acquired, but could not be renewed after the wait. It is free after its TTL: "
+                            + failed.getMessage(),
+                    Optional.empty());
         }
     }
 
@@ -69,49 +78,34 @@ final class Locks {
                 Duration.ofMillis(holder.path("expires_in_ms").asLong())));
     }
 
-    boolean renew(HeldLock lock, Duration ttl) {
-        Answer answer = ask(lock.name(), lock.owner(), ttl, 0);
-        if (answer.ok()) {
-            if (token(answer) == lock.fencingToken()) {
-                return true;
-            }
-            release(lock);
-            return false;
+    boolean renew(LockRequests requests, long token, Duration attemptLimit) {
+        Answer answer = decided(sender.send(requests.renew(), requests.name(), attemptLimit));
+        if (!answer.ok() || token(answer) == token) {
+            return answer.ok();
         }
-        if (answer.status() == REFUSED) {
-            return false;
+        try {
+            sender.send(requests.release(), requests.name(), attemptLimit);
+        } catch (AshlarException leftToItsTtl) {
+            // The caller must learn of the loss in any case.
         }
-        throw Problem.of(answer);
+        return false;
     }
 
-    boolean release(HeldLock lock) {
-        Answer answer = sender.send(
-                new Call(
-                        "DELETE",
-                        Paths.lock(lock.name()),
-                        Sender.JSON,
-                        Optional.of(json(Map.of("owner", lock.owner())))),
-                lock.name());
-        if (answer.ok()) {
+    boolean release(LockRequests requests, Renewal renewal) {
+        Answer answer = sender.send(requests.release(), requests.name());
+        if (answer.status() != NOT_FOUND && decided(answer).ok()) {
             return true;
         }
-        if (answer.status() == REFUSED || answer.status() == NOT_FOUND) {
-            // Its time has not run out, so it was the try without an answer that released it.
-            return answer.perhapsDone() && lock.left().compareTo(Duration.ZERO) > 0;
+        // If the TTL has not ended, the attempt without a response has released the lock.
+        return answer.perhapsDone() && renewal.left().compareTo(Duration.ZERO) > 0;
+    }
+
+    /** Throws unless the response is a success, or says that another owner holds the lock. */
+    private static Answer decided(Answer answer) {
+        if (!answer.ok() && answer.status() != LockRequests.LOCKED) {
+            throw Problem.of(answer);
         }
-        throw Problem.of(answer);
-    }
-
-    private Answer ask(String name, String owner, Duration ttl, long waitMs) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("owner", owner);
-        body.put("ttl", ttl.toMillis() + "ms");
-        body.put("wait", waitMs + "ms");
-        return sender.send(new Call("POST", Paths.lock(name), Sender.JSON, Optional.of(json(body))), name);
-    }
-
-    private static byte[] json(Map<String, ?> body) {
-        return Utf8.bytes(JsonValue.line(body));
+        return answer;
     }
 
     private static long token(Answer answer) {

@@ -1,5 +1,8 @@
 package dev.ashlar.client;
 
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +43,28 @@ final class Sender implements AutoCloseable {
     /** To the leader of the key's shard. */
     Answer send(Call call, String key) {
         return send(call, route(key), false);
+    }
+
+    /** The same for an urgent call: see {@link Route#attemptLimit}. */
+    Answer send(Call call, String key, Duration attemptLimit) {
+        return send(call, new Urgent(route(key), Optional.of(attemptLimit)), false);
+    }
+
+    private record Urgent(Route route, Optional<Duration> attemptLimit) implements Route {
+        @Override
+        public List<URI> round() {
+            return route.round();
+        }
+
+        @Override
+        public void failed(URI endpoint) {
+            route.failed(endpoint);
+        }
+
+        @Override
+        public void answered(URI endpoint, Answer answer) {
+            route.answered(endpoint, answer);
+        }
     }
 
     /** A linearizable read of this key: to the leader, or to the voters in turn while many are under way. */

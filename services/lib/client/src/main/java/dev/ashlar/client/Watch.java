@@ -1,22 +1,22 @@
 package dev.ashlar.client;
 
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnreachableException;
 import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.Java21;
 import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.common.error.ErrorCode;
 
 /**
  * Changes as they happen, each once, in the order of its shard. A thread of its own reads ahead a little; when a
@@ -29,22 +29,25 @@ import dev.ashlar.common.error.ErrorCode;
 public final class Watch implements AutoCloseable {
     private static final int AHEAD_EVENTS_MAX = 256;
 
-    /** What the reader hands over. */
-    private sealed interface Told {}
-
-    private record Happened(Change change) implements Told {}
-
-    private record Ended(RuntimeException why) implements Told {}
+    /** A change that was not taken yet, and the cursor from which a watch would deliver it again. */
+    private record Pending(Change change, String cursorBefore) {}
 
     private final EventStream stream;
-    private final BlockingQueue<Told> told = new ArrayBlockingQueue<>(AHEAD_EVENTS_MAX);
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final Thread reader;
-    private volatile String cursor;
+
+    /** Guards the following fields. A monitor would pin virtual threads before Java 24. */
+    private final Lock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+    private final Queue<Pending> pending = new ArrayDeque<>();
+    private String lastCursor;
+    private RuntimeException failure;
+    private volatile boolean closed;
 
     Watch(EventStream stream, String cursor) {
         this.stream = stream;
-        this.cursor = cursor;
+        this.lastCursor = cursor;
         this.reader = Java21.start("ashlar-watch", this::read);
     }
 
@@ -66,67 +69,85 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** The next change; empty when none comes in time. Throws when the watch cannot go on. */
+    /**
+     * The next change; empty when none comes in time, or when the watch is closed meanwhile. Throws when the watch cannot
+     * go on.
+     */
     public Optional<Change> poll(Duration limit) throws InterruptedException {
-        Told next = told.poll(limit.toNanos(), TimeUnit.NANOSECONDS);
-        if (next instanceof Ended ended) {
-            // For who asks again.
-            told.offer(ended);
-            throw ended.why();
+        lock.lockInterruptibly();
+        try {
+            // A call after the close waits too, so that a loop which ignores isClosed does not spin.
+            boolean wasClosed = closed;
+            long leftNanos = limit.toNanos();
+            while (pending.isEmpty() && failure == null && closed == wasClosed && leftNanos > 0) {
+                leftNanos = changed.awaitNanos(leftNanos);
+            }
+            if (pending.isEmpty() && failure != null) {
+                throw failure;
+            }
+            changed.signalAll();
+            return Optional.ofNullable(pending.poll()).map(Pending::change);
+        } finally {
+            lock.unlock();
         }
-        if (next instanceof Happened happened) {
-            cursor = happened.change().cursor();
-            return Optional.of(happened.change());
-        }
-        return Optional.empty();
     }
 
-    /** Where to go on after the last change that was taken; before the first one where it began. */
+    /**
+     * The cursor from which a new watch delivers exactly the changes that {@link #poll} has not returned. It advances with
+     * the store's heartbeats, so it stays valid on a quiet prefix.
+     */
     public String cursor() {
-        return cursor;
+        lock.lock();
+        try {
+            return pending.isEmpty() ? lastCursor : pending.element().cursorBefore();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Whether {@link #close} was called. A watch that has failed is not closed: its {@link #poll} throws. */
+    public boolean isClosed() {
+        return closed;
     }
 
     private void read() {
         try {
-            stream.read(event -> {
-                switch (event.name()) {
-                    case "put", "delete" -> hand(new Happened(change(event)));
-                    case "resync", "refused" -> {
-                        JsonValue why = tree(event);
-                        String code = why.path("code").asText();
-                        // The store had no room for a slow client; the stream goes on at the last cursor.
-                        if (!code.equals(ErrorCode.TOO_MANY_REQUESTS.code())) {
-                            throw new AshlarException(
-                                    code, 0, why.path("detail").asText());
-                        }
-                    }
-                    default -> {
-                        // The beginning, or a word of a newer server.
-                        if (cursor.isEmpty()) {
-                            cursor = event.id();
-                        }
-                    }
-                }
+            stream.follow(event -> {
+                add(event.isChange() ? Optional.of(change(event)) : Optional.empty(), event.id());
                 begun.complete(null);
             });
         } catch (RuntimeException ended) {
             begun.completeExceptionally(ended);
-            hand(new Ended(ended));
+            update(() -> failure = closed ? null : ended);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void hand(Told next) {
+    private void add(Optional<Change> change, String cursor) {
+        update(() -> {
+            while (pending.size() >= AHEAD_EVENTS_MAX && !closed) {
+                changed.awaitUninterruptibly();
+            }
+            if (!closed) {
+                change.ifPresent(next -> pending.add(new Pending(next, lastCursor)));
+                lastCursor = cursor.isEmpty() ? lastCursor : cursor;
+            }
+        });
+    }
+
+    private void update(Runnable action) {
+        lock.lock();
         try {
-            told.put(next);
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
+            action.run();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
         }
     }
 
     private static Change change(EventStream.Event event) {
-        JsonValue data = tree(event);
+        JsonValue data = event.json();
         Entry entry = Pages.entry(data);
         return new Change(
                 entry.key(),
@@ -136,17 +157,10 @@ public final class Watch implements AutoCloseable {
                 event.id());
     }
 
-    private static JsonValue tree(EventStream.Event event) {
-        try {
-            return JsonValue.parse(event.data().getBytes(StandardCharsets.UTF_8));
-        } catch (IOException notJson) {
-            throw new AshlarException("not_understood", 0, "an event cannot be read: " + event.data());
-        }
-    }
-
-    /** Ends it. */
+    /** Ends the watch, and wakes a waiting {@link #poll}. */
     @Override
     public void close() {
+        update(() -> closed = true);
         reader.interrupt();
         stream.close();
     }

@@ -152,6 +152,9 @@ class RepeatedCallsTest {
 
     @Test
     void aLockWhoseTimeMayHaveRunOutFirstMayHaveBeenLost() {
+        // The request takes longer than this TTL, so a renewal follows it.
+        store.answers(200, "{\"fencing_token\":7}");
+
         assertThat(releasedAfterALostAnswer(Duration.ofNanos(1))).isFalse();
     }
 

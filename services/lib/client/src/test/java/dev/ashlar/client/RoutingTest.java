@@ -68,6 +68,19 @@ class RoutingTest {
         }
     }
 
+    /** As behind a mapped port: the cluster advertises an address at which another cluster listens. */
+    @Test
+    void anAdvertisedAddressOfAnotherClusterGetsNoCall() {
+        String map = cluster(given.address(), other.address(), 2).substring(1);
+        given.cluster("{\"cluster_id\":\"ours\"," + map);
+        other.cluster("{\"cluster_id\":\"theirs\"," + map);
+        try (AshlarClient client = client()) {
+            await(() -> read(client).equals("other") || other.askedForCluster.size() >= 2);
+
+            assertThat(other.asked).isEmpty();
+        }
+    }
+
     @Test
     void allKeysOfAKeyspaceGoToTheLeaderOfShardZero() {
         String secondShard =

@@ -42,6 +42,7 @@ public final class ScriptedStore implements AutoCloseable {
     private final HttpServer server;
     private volatile String cluster = "";
     private volatile Duration pause = Duration.ZERO;
+    private volatile Runnable beforeResponse = () -> {};
 
     ScriptedStore() {
         try {
@@ -86,6 +87,10 @@ public final class ScriptedStore implements AutoCloseable {
         pause = time;
     }
 
+    void beforeEachResponse(Runnable action) {
+        beforeResponse = action;
+    }
+
     void cluster(String json) {
         cluster = json;
     }
@@ -121,6 +126,7 @@ public final class ScriptedStore implements AutoCloseable {
         }
         asked.add(request);
         sleep(pause);
+        beforeResponse.run();
         exchange.getResponseHeaders().set("Ashlar-Revision", "1");
         Answer next = answers.size() > 1 ? answers.removeFirst() : answers.getFirst();
         if (next == BROKEN) {

@@ -7,6 +7,10 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 
+import org.graalvm.nativeimage.StackValue;
+import org.graalvm.nativeimage.c.function.CFunction;
+import org.graalvm.nativeimage.c.type.CIntPointer;
+
 /**
  * Whether anybody still reads the standard output of this process. A command that waits for events learns it otherwise
  * with the next event only, which may never come: {@code ashlar watch | head -1} would stay. Asks {@code poll(2)}, as
@@ -27,8 +31,7 @@ final class PipeReader {
 
     private static void await() {
         try {
-            MethodHandle poll = poll();
-            while (!isGone(poll)) {
+            while (!poll()) {
                 Thread.sleep(EVERY_MS);
             }
             System.exit(ExitCode.OK.number());
@@ -42,27 +45,43 @@ final class PipeReader {
     /** Whether the reader has gone; false, too, where the system cannot be asked. */
     static boolean isGone() {
         try {
-            return isGone(poll());
+            return poll();
         } catch (Throwable unsupported) {
             return false;
         }
     }
 
-    private static MethodHandle poll() {
+    /** Both calls pass a {@code struct pollfd { int fd; short events; short revents; }} that asks for no events. */
+    private static boolean poll() throws Throwable {
+        boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
+        return ((isNative ? NativePoll.revents() : foreignRevents()) & GONE) != 0;
+    }
+
+    private static int foreignRevents() throws Throwable {
         Linker linker = Linker.nativeLinker();
-        return linker.downcallHandle(
+        MethodHandle poll = linker.downcallHandle(
                 linker.defaultLookup().find("poll").orElseThrow(),
                 FunctionDescriptor.of(
                         ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
-    }
-
-    private static boolean isGone(MethodHandle poll) throws Throwable {
         try (Arena arena = Arena.ofConfined()) {
-            // struct pollfd { int fd; short events; short revents; }
             MemorySegment output = arena.allocate(8, 4);
             output.set(ValueLayout.JAVA_INT, 0, STANDARD_OUTPUT);
-            int answered = (int) poll.invokeExact(output, 1L, 0);
-            return answered > 0 && (output.get(ValueLayout.JAVA_SHORT, 6) & GONE) != 0;
+            int ready = (int) poll.invokeExact(output, 1L, 0);
+            return ready > 0 ? output.get(ValueLayout.JAVA_SHORT, 6) : 0;
         }
+    }
+
+    /** The call of a native executable. It has a class of its own, because a JVM lacks GraalVM's types. */
+    private static final class NativePoll {
+        static int revents() {
+            CIntPointer output = StackValue.get(2 * Integer.BYTES);
+            output.write(0, STANDARD_OUTPUT);
+            output.write(1, 0);
+            // Both supported architectures are little-endian.
+            return poll(output, 1, 0) > 0 ? output.read(1) >>> Short.SIZE : 0;
+        }
+
+        @CFunction("poll")
+        private static native int poll(CIntPointer descriptors, long count, int timeoutMs);
     }
 }

@@ -23,6 +23,7 @@ import dev.ashlar.client.http.Endpoints;
 import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Tls;
+import dev.ashlar.client.http.TokenFile;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.syntax.Given;
@@ -138,17 +139,9 @@ public final class Session {
 
     /** The bearer token, or empty. */
     public String secret() {
-        String token = given.text("--token");
-        if (token != null) {
-            return token;
-        }
-        String file = given.text("--token-file", context().tokenFile());
+        String file = tokenFile();
         if (file.isEmpty()) {
-            String variable = terminal.variable("ASHLAR_TOKEN", "");
-            file = terminal.variable("ASHLAR_TOKEN_FILE", "");
-            if (!variable.isEmpty() || file.isEmpty()) {
-                return variable;
-            }
+            return given.has("--token") ? given.text("--token") : terminal.variable("ASHLAR_TOKEN", "");
         }
         try {
             return Files.readString(Path.of(file)).strip();
@@ -156,6 +149,17 @@ public final class Session {
             throw new CliException(
                     ExitCode.USAGE, "the token cannot be read, nothing was sent: " + FileTrouble.of(unreadable));
         }
+    }
+
+    /** The file that has the token; empty when there is none, or the token itself takes precedence. */
+    private String tokenFile() {
+        if (given.has("--token")) {
+            return "";
+        }
+        String file = given.text("--token-file", context().tokenFile());
+        return file.isEmpty() && terminal.variable("ASHLAR_TOKEN", "").isEmpty()
+                ? terminal.variable("ASHLAR_TOKEN_FILE", "")
+                : file;
     }
 
     /**
@@ -296,12 +300,14 @@ public final class Session {
 
     private Connection connection(List<URI> endpoints, long timeoutMs) {
         String token = secret();
-        return new Connection(
+        Connection fixed = new Connection(
                 endpoints,
                 token.isEmpty() ? Optional.empty() : Optional.of(token),
                 trust(),
                 Duration.ofMillis(timeoutMs),
                 keyspace);
+        String file = tokenFile();
+        return token.isEmpty() || file.isEmpty() ? fixed : fixed.with(new TokenFile(Path.of(file), token));
     }
 
     private Optional<SSLContext> trust() {

@@ -88,6 +88,17 @@ class TxnWatchAndLockTest {
     }
 
     @Test
+    void aWatchSurvivesTheErrorOfAProxyAndEndsWithTheCodeOfItsLastEvent() {
+        store.answers(502, "Bad Gateway")
+                .answers(200, "event: resync\ndata: {\"code\":\"compacted\",\"detail\":\"it is gone\"}\n\n");
+
+        Ran ran = Ran.ashlar("watch", "-e", store.url());
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err()).contains("compacted: it is gone. List the current keys");
+    }
+
+    @Test
     void aLockIsAcquiredAndReleased() {
         store.answers(200, HELD).answers(204, "");
         Ran held = Ran.ashlar("lock", "a/{b}", "--owner", "me", "--ttl", "5s", "-e", store.url());

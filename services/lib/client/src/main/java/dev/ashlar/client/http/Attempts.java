@@ -2,6 +2,7 @@ package dev.ashlar.client.http;
 
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,6 +25,7 @@ import dev.ashlar.client.error.UnreachableException;
  *       round begins in the last moment: a write that is cut off in it would be unknown for nothing. A call that must
  *       not wait for anybody ends with the first round in which nobody could be reached, and every call when its client
  *       is closed.
+ *   <li>A request whose token is refused is sent again if the token file has a new one.
  *   <li>Any other answer is the answer, with one exception (S4): a write of which a try broke off or was answered as
  *       unknown may have been applied. Then only an answer that holds for that try too tells the outcome; without one
  *       it is unknown, whatever a later try was told.
@@ -36,6 +38,7 @@ final class Attempts {
     private static final long LAST_TRY_MS = 500;
 
     private final Transport transport;
+    private final Connection connection;
     private final boolean patient;
     private final CountDownLatch closed;
     private final Call call;
@@ -46,6 +49,7 @@ final class Attempts {
     private Optional<Answer> later = Optional.empty();
     private Optional<String> unknown = Optional.empty();
     private boolean arrived;
+    private boolean timedOut;
 
     /** @param closed open as long as the client is */
     Attempts(
@@ -56,6 +60,7 @@ final class Attempts {
             Call call,
             Route route) {
         this.transport = transport;
+        this.connection = connection;
         this.patient = patient;
         this.closed = closed;
         this.call = call;
@@ -65,11 +70,16 @@ final class Attempts {
     }
 
     Answer run() throws InterruptedException {
+        long attemptMs = route.attemptLimit().orElse(connection.timeout()).toMillis();
         for (int rounds = 0; ; rounds++) {
             arrived = false;
-            Optional<Answer> answer = round();
+            timedOut = false;
+            Optional<Answer> answer = round(attemptMs);
             if (answer.isPresent()) {
                 return checked(answer.get());
+            }
+            if (timedOut) {
+                attemptMs = Math.min(2 * attemptMs, leftMs());
             }
             long pauseMs = pauseMs(rounds);
             if (!arrived && !patient) {
@@ -85,17 +95,24 @@ final class Attempts {
         }
     }
 
-    private Optional<Answer> round() throws InterruptedException {
+    private Optional<Answer> round(long attemptMs) throws InterruptedException {
         Deque<URI> round = new ArrayDeque<>(route.round());
         boolean followed = false;
         while (!round.isEmpty() && leftMs() > 0 && closed.getCount() > 0) {
             URI endpoint = round.removeFirst();
             long leftMs = leftMs();
             long limitMs = round.isEmpty() ? leftMs : Math.min(leftMs, Math.max(TRY_MS_MIN, leftMs / 3));
+            Optional<String> token = connection.bearer();
             try {
-                Answer answer = transport.send(endpoint, call, Duration.ofMillis(Math.max(1, limitMs)));
+                Answer answer =
+                        transport.send(endpoint, call, Duration.ofMillis(Math.max(1, Math.min(limitMs, attemptMs))));
                 arrived = true;
                 route.answered(endpoint, answer);
+                if (answer.status() == 401 && connection.hasReplaced(token)) {
+                    later = Optional.of(answer);
+                    round.addFirst(endpoint);
+                    continue;
+                }
                 Verdict verdict = Verdict.of(answer);
                 if (call.writes() && verdict.leavesUnknown()) {
                     unknown = unknown.or(() -> Optional.of(Problem.parse(answer).detail()));
@@ -109,6 +126,7 @@ final class Attempts {
                     leaderOf(answer).filter(leader -> !leader.equals(endpoint)).ifPresent(round::addFirst);
                 }
             } catch (IOException failure) {
+                timedOut |= failure instanceof HttpTimeoutException;
                 route.failed(endpoint);
                 failures.add(endpoint, failure);
                 if (!Failures.neverArrived(failure)) {

@@ -20,13 +20,15 @@ import dev.ashlar.common.error.ErrorCode;
  * @param trust whom to believe for https; empty for the authorities of the system
  * @param timeout how long to try in all, for one call
  * @param keyspace keyspace of all calls for keys; empty for the keys of {@code /v1/kv}
+ * @param tokenFile takes precedence over {@code token}
  */
 public record Connection(
         List<URI> endpoints,
         Optional<String> token,
         Optional<SSLContext> trust,
         Duration timeout,
-        Optional<String> keyspace) {
+        Optional<String> keyspace,
+        Optional<TokenFile> tokenFile) {
     private static final Pattern KEYSPACE = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
     private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|txn|batch|watch|history|locks)([/?]|$)");
 
@@ -42,6 +44,16 @@ public record Connection(
         }
     }
 
+    /** A connection whose token never changes. */
+    public Connection(
+            List<URI> endpoints,
+            Optional<String> token,
+            Optional<SSLContext> trust,
+            Duration timeout,
+            Optional<String> keyspace) {
+        this(endpoints, token, trust, timeout, keyspace, Optional.empty());
+    }
+
     /** A connection that names no keyspace. */
     public Connection(List<URI> endpoints, Optional<String> token, Optional<SSLContext> trust, Duration timeout) {
         this(endpoints, token, trust, timeout, Optional.empty());
@@ -49,7 +61,23 @@ public record Connection(
 
     /** The same connection for the keys of a keyspace. */
     public Connection in(String name) {
-        return new Connection(endpoints, token, trust, timeout, Optional.of(name));
+        return new Connection(endpoints, token, trust, timeout, Optional.of(name), tokenFile);
+    }
+
+    /** The same connection with the token of a file. */
+    public Connection with(TokenFile file) {
+        return new Connection(endpoints, token, trust, timeout, keyspace, Optional.of(file));
+    }
+
+    /** The token to send now. */
+    Optional<String> bearer() {
+        return tokenFile.isPresent() ? Optional.of(tokenFile.get().current()) : token;
+    }
+
+    /** Whether the token file now has another token than one that a server has refused. */
+    boolean hasReplaced(Optional<String> refused) {
+        return tokenFile.isPresent()
+                && !refused.equals(Optional.of(tokenFile.get().reread()));
     }
 
     /** The path that is sent for a call. Every transport asks here, so that no call for keys can miss its keyspace. */
@@ -67,7 +95,7 @@ public record Connection(
     /** A request that shows the token. */
     public HttpRequest.Builder request(URI endpoint, String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(endpoint + target(path)));
-        token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
+        bearer().ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         return request;
     }
 

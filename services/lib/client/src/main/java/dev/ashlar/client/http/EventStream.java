@@ -13,11 +13,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnreachableException;
 
 /**
@@ -27,16 +30,33 @@ import dev.ashlar.client.error.UnreachableException;
  *   <li>A connection that ends, breaks, or is silent for longer than three heartbeats is replaced by one to the next
  *       endpoint, with the id of the last event that was taken: nothing is missed or seen twice.
  *   <li>When nobody can be reached for the timeout, that is the end. Each endpoint gets its share of that time.
- *   <li>Any answer but 200 and 503 is the end too: the cursor is too old, the request is wrong, the token is not good.
+ *   <li>The statuses 429 and 502 to 504 count as not reached. Any other error is the end too: the cursor is too old,
+ *       the request is wrong, or the token is refused and the token file has no new one.
  * </ol>
  *
  * <p>One thread reads; any may {@link #close}.
  */
 public final class EventStream implements AutoCloseable {
     /** An event with the id to go on after it. */
-    public record Event(String id, String name, String data) {}
+    public record Event(String id, String name, String data) {
+        /** Whether the event is a put or a deletion. */
+        public boolean isChange() {
+            return name.equals("put") || name.equals("delete");
+        }
+
+        /** The data; throws {@link AshlarException} when it is not JSON. */
+        public JsonValue json() {
+            try {
+                return JsonValue.parse(data.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException notJson) {
+                throw new AshlarException("not_understood", 0, "an event cannot be read: " + data);
+            }
+        }
+    }
 
     private static final String TYPE = "text/event-stream";
+    private static final Set<Integer> RETRIED = Set.of(429, 502, 503, 504);
+    private static final int ERROR_BYTES_MAX = 64 << 10;
     private static final long SILENCE_MS_MAX = 31_000;
     private static final long PAUSE_MS = 250;
     private static final long TRY_MS_MIN = 1_000;
@@ -45,6 +65,7 @@ public final class EventStream implements AutoCloseable {
     private final HttpClient http;
     private final String path;
     private String lastId = "";
+    private Optional<String> sentToken = Optional.empty();
     /** Since when there is no connection. */
     private long aloneNanos = System.nanoTime();
 
@@ -61,6 +82,41 @@ public final class EventStream implements AutoCloseable {
 
     /** Gives every event, until it is closed; the consumer ends it by an exception, too. */
     public void read(Consumer<Event> events) throws InterruptedException {
+        readBlocks(event -> {
+            if (!event.name().isEmpty()) {
+                events.accept(event);
+            }
+        });
+    }
+
+    /**
+     * Follows a watch. Unlike {@link #read}, it also gives heartbeats, as events without a name. When a store ends the
+     * watch, it resumes if it can, and otherwise throws an {@link AshlarException} with the store's code and status 0.
+     */
+    public void follow(Consumer<Event> events) throws InterruptedException {
+        readBlocks(event -> {
+            if (event.name().equals("resync") || event.name().equals("refused")) {
+                requireResumable(event.json());
+            } else if (!event.name().isEmpty() || !event.id().isEmpty()) {
+                events.accept(event);
+            }
+        });
+    }
+
+    private void requireResumable(JsonValue problem) {
+        String code = problem.path("code").asText();
+        boolean resumable =
+                switch (code) {
+                    case "too_many_requests", "no_leader", "draining" -> true;
+                    case "unauthenticated" -> connection.hasReplaced(sentToken);
+                    default -> false;
+                };
+        if (!resumable) {
+            throw new AshlarException(code, 0, problem.path("detail").asText());
+        }
+    }
+
+    private void readBlocks(Consumer<Event> events) throws InterruptedException {
         List<URI> endpoints = connection.endpoints();
         ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor(EventStream::daemon);
         try {
@@ -75,6 +131,7 @@ public final class EventStream implements AutoCloseable {
     }
 
     private void connect(URI endpoint, Consumer<Event> events) throws InterruptedException {
+        sentToken = connection.bearer();
         HttpRequest.Builder request = connection.request(endpoint, path).timeout(tryLimit());
         if (!lastId.isEmpty()) {
             request.header("Last-Event-ID", lastId);
@@ -101,8 +158,10 @@ public final class EventStream implements AutoCloseable {
                     }
                     return;
                 }
-                Answer answer = new Answer(endpoint, response.statusCode(), response.headers(), body.readAllBytes());
-                if (response.statusCode() != 503 && response.statusCode() != 429) {
+                Answer answer = new Answer(
+                        endpoint, response.statusCode(), response.headers(), body.readNBytes(ERROR_BYTES_MAX));
+                boolean hasNewToken = answer.status() == 401 && connection.hasReplaced(sentToken);
+                if (!RETRIED.contains(answer.status()) && !hasNewToken) {
                     throw Problem.of(answer);
                 }
                 reason = Problem.of(answer).getMessage();
@@ -137,9 +196,7 @@ public final class EventStream implements AutoCloseable {
             if (line.isEmpty()) {
                 blockNanos = System.nanoTime();
                 lastId = id;
-                if (!name.isEmpty()) {
-                    events.accept(new Event(id, name, String.join("\n", data)));
-                }
+                events.accept(new Event(id, name, String.join("\n", data)));
                 name = "";
                 data.clear();
                 continue;

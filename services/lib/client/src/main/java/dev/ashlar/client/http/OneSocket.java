@@ -17,6 +17,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -109,8 +110,9 @@ final class OneSocket implements Transport {
         if (call.body().isPresent() || call.writes()) {
             header(head, "Content-Length", Integer.toString(call.body().orElse(new byte[0]).length));
         }
-        if (connection.token().isPresent()) {
-            header(head, "Authorization", "Bearer " + connection.token().get());
+        Optional<String> token = connection.bearer();
+        if (token.isPresent()) {
+            header(head, "Authorization", "Bearer " + token.get());
         }
         for (Map.Entry<String, String> header : call.headers().entrySet()) {
             header(head, header.getKey(), header.getValue());

@@ -1,9 +1,7 @@
 package dev.ashlar.client.route;
 
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +28,8 @@ import dev.ashlar.common.key.ShardHash;
  *       twice within a second. Calls never wait for it: without a map they go to the given endpoints, which forward.
  *   <li>It asks each leader itself once before calls go there. An address that a client outside of the cluster's
  *       network cannot reach costs no call anything; it is tried again after 1 s, 2 s, 4 s, and so on up to every 30 s.
+ *   <li>An advertised address counts only if it reports the cluster ID of the given endpoints. Behind a mapped port, or
+ *       after a pod's address was reused, another cluster may listen there.
  *   <li>Signs that the map is wrong: another store served than the one asked; no connection, a broken one or no answer
  *       in time (then the address is not asked before it has answered the thread again); {@code no_leader} and
  *       {@code draining}.
@@ -57,6 +57,8 @@ public final class Leaders implements AutoCloseable {
     private volatile boolean spreads;
     private volatile boolean closed;
     private Thread thread;
+    /** As a given endpoint last reported it. Used only by {@link #thread}. */
+    private String clusterId = "";
 
     /** The map, with the base URL of each store and the voters of each shard. */
     private record Known(LeaderMap map, List<URI> urls, Map<Integer, List<Integer>> voters) {}
@@ -215,10 +217,7 @@ public final class Leaders implements AutoCloseable {
     }
 
     private void refresh() throws InterruptedException {
-        List<URI> servers =
-                new ArrayList<>(known.urls.stream().filter(this::answers).toList());
-        connection.endpoints().stream().filter(url -> !servers.contains(url)).forEach(servers::add);
-        Optional<JsonValue> view = LeaderMap.view(http, connection, servers);
+        Optional<JsonValue> view = view();
         if (view.isPresent()) {
             LeaderMap map = LeaderMap.parse(view.get());
             List<URI> urls = map.urls(connection);
@@ -243,23 +242,38 @@ public final class Leaders implements AutoCloseable {
     private void look(URI url) throws InterruptedException {
         Address before = addresses.getOrDefault(url, new Address(false, 0, System.nanoTime()));
         if (before.due()) {
-            addresses.put(url, reaches(url) ? Address.ANSWERS : before.failed());
+            addresses.put(url, viewAt(url).isPresent() ? Address.ANSWERS : before.failed());
         }
     }
 
-    private boolean reaches(URI url) throws InterruptedException {
-        try {
-            return http.send(
-                                    connection
-                                            .request(url, LeaderMap.PATH)
-                                            .timeout(LeaderMap.TIMEOUT)
-                                            .build(),
-                                    BodyHandlers.discarding())
-                            .statusCode()
-                    == 200;
-        } catch (IOException not) {
-            return false;
+    /** The view of a store that is known to respond, or else of a given endpoint. */
+    private Optional<JsonValue> view() throws InterruptedException {
+        Set<URI> servers =
+                new LinkedHashSet<>(known.urls.stream().filter(this::answers).toList());
+        servers.addAll(connection.endpoints());
+        for (URI server : servers) {
+            Optional<JsonValue> view = viewAt(server);
+            if (view.isPresent()) {
+                return view;
+            }
         }
+        return Optional.empty();
+    }
+
+    /** The view of one server; empty when it gives none, or belongs to another cluster. */
+    private Optional<JsonValue> viewAt(URI server) throws InterruptedException {
+        Optional<JsonValue> view = LeaderMap.view(http, connection, List.of(server));
+        String id = view.map(json -> json.path("cluster_id").asText()).orElse(clusterId);
+        if (id.equals(clusterId)) {
+            return view;
+        }
+        if (connection.endpoints().contains(server)) {
+            clusterId = id;
+            addresses.clear();
+            return view;
+        }
+        addresses.computeIfPresent(server, (url, address) -> address.failed());
+        return Optional.empty();
     }
 
     /** Ends its thread. */

@@ -90,7 +90,7 @@ public final class AshlarCli {
     }
 
     /** Runs a line of a guide, with {@code ashlar} as a function of the shell. */
-    static Ran runInShell(Map<String, String> environment, String line) {
+    public static Ran runInShell(Map<String, String> environment, String line) {
         ProcessBuilder builder = builder(environment);
         List<String> command = new ArrayList<>(List.of(
                 "bash", "-o", "pipefail", "-c", "cli=(\"$@\"); ashlar() { \"${cli[@]}\" \"$@\"; }; " + line, "bash"));

@@ -1,10 +1,13 @@
 package dev.ashlar.acceptance.cli;
 
+import java.util.Map;
+
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
@@ -67,6 +70,15 @@ class CommandLineTest {
         assertThat(ran.output()).contains("the command is told to end");
         assertThat(ran.exit()).isEqualTo(128 + 15);
         ok("lock", "cli/killed", "--", "true");
+    }
+
+    /** Regression: the native executable noticed the closed pipe only at the next change. */
+    @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void watchEndsWithItsReader() {
+        Ran ran = AshlarCli.runInShell(Map.of("ASHLAR_ENDPOINT", stores), "ashlar watch quiet/ 2>&1 | head -1");
+
+        assertThat(ran).isEqualTo(new Ran(0, "watching quiet/\n"));
     }
 
     @Test

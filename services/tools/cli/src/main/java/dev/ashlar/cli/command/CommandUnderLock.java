@@ -19,8 +19,7 @@ import dev.ashlar.client.error.AshlarException;
  * Runs a command while a lock is held, and not longer.
  *
  * <ol>
- *   <li>When a third of the lock's time is over, a thread of its own prolongs it, again and again until a store
- *       answers.
+ *   <li>{@link HeldLock#keep} renews the lock.
  *   <li>The command is told to end (SIGTERM) when the lock was lost, when only a third of its time is left, by the
  *       clock of this process, or when this process is told to end. A call that hangs holds none of that up.
  *   <li>What then still runs after a sixth of the lock's time is ended by force: before another can hold the lock.
@@ -30,9 +29,6 @@ import dev.ashlar.client.error.AshlarException;
  * <p>After a {@code kill -9} of this process nobody tells the command: that is what the fencing token is for.
  */
 final class CommandUnderLock {
-    private static final long PAUSE_MS = 200;
-    private static final Duration LAST_TRY = Duration.ofSeconds(1);
-
     private final HeldLock lock;
     private final Duration third;
     private final PrintStream err;
@@ -77,15 +73,13 @@ final class CommandUnderLock {
 
     private int await(Process process) throws InterruptedException {
         var unused = process.onExit().thenRun(() -> over.complete(""));
-        Thread prolonging = Thread.ofVirtual().start(() -> prolong(process));
+        lock.keep(() -> over.complete("the lock was lost"));
         String why = untilOver();
         if (!why.isEmpty()) {
             err.println("ashlar: " + why + ", the command is told to end");
             end(process);
         }
         int exit = process.waitFor();
-        // A try that is under way could acquire the lock anew when it has been released.
-        var ended = prolonging.join(LAST_TRY);
         release();
         return exit;
     }
@@ -94,7 +88,7 @@ final class CommandUnderLock {
         for (Duration spare = spare(); spare.isPositive(); spare = spare()) {
             try {
                 return over.get(spare.toNanos(), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException perhapsProlonged) {
+            } catch (TimeoutException perhapsRenewed) {
                 // The lock says.
             } catch (ExecutionException never) {
                 throw new IllegalStateException(never);
@@ -105,28 +99,6 @@ final class CommandUnderLock {
 
     private Duration spare() {
         return lock.left().minus(third);
-    }
-
-    private void prolong(Process process) {
-        try {
-            while (!process.waitFor(Math.max(PAUSE_MS, spare().minus(third).toMillis()), TimeUnit.MILLISECONDS)) {
-                if (!prolonged()) {
-                    over.complete("the lock was lost");
-                    return;
-                }
-            }
-        } catch (InterruptedException never) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean prolonged() {
-        try {
-            return lock.renew();
-        } catch (AshlarException unanswered) {
-            // The next try may still be in time.
-            return true;
-        }
     }
 
     /** With all that it has started: a shell that ends does not take its children along. */

@@ -4,14 +4,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
@@ -25,18 +20,17 @@ import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.LockRequests;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
 /**
- * {@code ashlar lock}: acquires, prolongs or releases a lock, says who holds it, or runs a command while it is held.
+ * {@code ashlar lock}: acquires, renews or releases a lock, says who holds it, or runs a command while it is held.
  */
 public final class LockCommand implements Command {
-    private static final long SLICE_MS_MAX = 5_000;
     private static final long CALL_MS_MIN = 1_000;
-    private static final int REFUSED = 409;
 
     private Session root;
     private String name;
@@ -150,48 +144,31 @@ public final class LockCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    /** Waits in slices, so that each request is short and a store that stops in between does not matter. */
     private Answer acquire(String who) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Durations.ms("--wait", wait));
-        // Short beside the time for a call, so that a store which hangs is told from one that waits.
-        long sliceMs = Math.min(SLICE_MS_MAX, root.timeoutMs() / 4);
-        while (true) {
-            long leftMs = Math.max(0, TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime()));
-            Map<String, Object> body = new LinkedHashMap<>();
-            body.put("owner", who);
-            body.put("ttl", ttl);
-            body.put("wait", Math.min(sliceMs, leftMs) + "ms");
-            Answer answer = root.stores().send(call("POST", body));
-            if (answer.ok()) {
-                return answer;
-            }
-            if (answer.status() != REFUSED || leftMs <= sliceMs) {
-                throw Problem.of(answer);
-            }
+        Answer answer = new LockRequests(name, who, ttl)
+                .await(
+                        Duration.ofMillis(Durations.ms("--wait", wait)),
+                        Duration.ofMillis(root.timeoutMs()),
+                        root.stores()::send);
+        if (!answer.ok()) {
+            throw Problem.of(answer);
         }
+        return answer;
     }
 
     private void release(String who) throws InterruptedException {
-        Answer answer = root.stores().send(call("DELETE", Map.of("owner", who)));
+        Answer answer = root.stores().send(new LockRequests(name, who, ttl).release());
         // When nobody holds it after a try without an answer, it was that try which released it.
         if (!answer.ok() && !answer.perhapsDone()) {
             throw Problem.of(answer);
         }
     }
 
-    private Call call(String method, Map<String, ?> body) {
-        return new Call(
-                method,
-                Paths.lock(name),
-                Map.of("Content-Type", "application/json"),
-                Optional.of(JsonValue.line(body).getBytes(StandardCharsets.UTF_8)));
-    }
-
     private int run(String who) throws InterruptedException {
         Duration time = Duration.ofMillis(ttlMs);
-        // Short beside the lock's time, so that a store which hangs leaves time to ask another.
+        // A short timeout, so that a release without a response does not hold up the exit.
         try (AshlarClient client = root.client(Math.clamp(ttlMs / 6, CALL_MS_MIN, root.timeoutMs()))) {
-            // Prolongs it: its time may have begun while it was waited for.
+            // The same owner gets the lock again, with its whole TTL.
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
                     .orElseThrow(() ->
                             new CliException(ExitCode.REFUSED, "the lock was lost before the command could begin"));

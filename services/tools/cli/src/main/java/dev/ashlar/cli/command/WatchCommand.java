@@ -1,8 +1,6 @@
 package dev.ashlar.cli.command;
 
-import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +13,7 @@ import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.Session;
 import dev.ashlar.cli.output.OutputFormat;
 import dev.ashlar.cli.output.ValuePreview;
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
@@ -106,51 +105,43 @@ public final class WatchCommand implements Command {
         EventStream stream = root.events("/v1/watch" + Paths.query(parameters));
         long[] left = {count};
         try {
-            stream.read(event -> {
+            stream.follow(event -> {
                 if (show(event) && count > 0 && --left[0] == 0) {
                     throw new Enough(ExitCode.OK.number());
                 }
             });
         } catch (Enough enough) {
             return enough.exit;
+        } catch (AshlarException ended) {
+            throw withStatus(ended);
         }
         return ExitCode.OK.number();
     }
 
+    /** A store's last event has a code but no status. The command reports it like a response with that code. */
+    private static AshlarException withStatus(AshlarException ended) {
+        return ended.known()
+                .filter(_ -> ended.status() == 0)
+                .map(code -> new AshlarException(
+                        code.code(), code.status(), ended.detail().replaceFirst("[.]?$", ".")))
+                .orElse(ended);
+    }
+
     /** Whether it was a change. */
     private boolean show(EventStream.Event event) {
-        switch (event.name()) {
-            case "put", "delete" -> {
-                change(event);
-                return true;
-            }
-            case "resync" -> {
-                JsonValue why = tree(event);
-                if (!why.path("code").asText().equals("compacted")) {
-                    // The store had no room for what this client had not taken: the stream goes on from the last event.
-                    return false;
-                }
-                throw new CliException(
-                        ExitCode.REFUSED,
-                        "compacted: " + why.path("detail").asText() + ". `ashlar ls` shows the current state.");
-            }
-            case "open" -> {
-                if (!told) {
-                    told = true;
-                    root.terminal()
-                            .err()
-                            .println("watching " + (prefix.isEmpty() ? "all keys" : ValuePreview.printable(prefix)));
-                }
-                return false;
-            }
-            default -> {
-                return false;
-            }
+        if (event.isChange()) {
+            change(event);
+        } else if (event.name().equals("open") && !told) {
+            told = true;
+            root.terminal()
+                    .err()
+                    .println("watching " + (prefix.isEmpty() ? "all keys" : ValuePreview.printable(prefix)));
         }
+        return event.isChange();
     }
 
     private void change(EventStream.Event event) {
-        JsonValue data = tree(event);
+        JsonValue data = event.json();
         if (hook.isPresent()) {
             run(hook.get(), event, data);
             return;
@@ -190,14 +181,6 @@ public final class WatchCommand implements Command {
                             + ValuePreview.printable(data.path("key").asText())
                             + "; resume after it with --from " + event.id());
             throw new Enough(exit);
-        }
-    }
-
-    private static JsonValue tree(EventStream.Event event) {
-        try {
-            return JsonValue.parse(event.data().getBytes(StandardCharsets.UTF_8));
-        } catch (IOException notJson) {
-            throw new CliException(ExitCode.REFUSED, "the store sent an event that cannot be read: " + event.data());
         }
     }
 }

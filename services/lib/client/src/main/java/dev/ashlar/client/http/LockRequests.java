@@ -1,0 +1,63 @@
+package dev.ashlar.client.http;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The requests of one owner for one lock. All may be retried: the same owner gets the same lock under the same token.
+ *
+ * @param ttl as the API writes it, such as {@code 30s}
+ */
+public record LockRequests(String name, String owner, String ttl) {
+    /** The status of the response when another owner holds the lock. */
+    public static final int LOCKED = 409;
+
+    private static final long SLICE_MS_MIN = 100;
+    private static final long SLICE_MS_MAX = 30_000;
+
+    /** Sends a call, and returns the response whatever its status. */
+    public interface Exchange<E extends Exception> {
+        Answer send(Call call) throws E;
+    }
+
+    /**
+     * Waits for the lock, and returns the last response. Each request waits for only a slice of the time, so that a
+     * frozen store can be told from one that waits.
+     *
+     * @param timeout of one call
+     */
+    public <E extends Exception> Answer await(Duration wait, Duration timeout, Exchange<E> exchange) throws E {
+        long sliceMs = Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 4));
+        long startNanos = System.nanoTime();
+        while (true) {
+            long leftMs =
+                    Math.max(0, wait.minusNanos(System.nanoTime() - startNanos).toMillis());
+            Answer answer = exchange.send(acquire(Math.min(sliceMs, leftMs)));
+            if (answer.status() != LOCKED || leftMs <= sliceMs) {
+                return answer;
+            }
+        }
+    }
+
+    /** Renews the lock. If the lock has expired and is free, this acquires it under a new token. */
+    public Call renew() {
+        return acquire(0);
+    }
+
+    public Call release() {
+        return call("DELETE", Map.of("owner", owner));
+    }
+
+    private Call acquire(long waitMs) {
+        return call("POST", Map.of("owner", owner, "ttl", ttl, "wait", waitMs + "ms"));
+    }
+
+    private Call call(String method, Map<String, String> body) {
+        return new Call(
+                method,
+                Paths.lock(name),
+                Map.of("Content-Type", "application/json"),
+                Optional.of(Utf8.bytes(JsonValue.line(body))));
+    }
+}
