@@ -1,5 +1,7 @@
 package dev.ashlar.coordinator.boot;
 
+import dev.ashlar.access.peer.Discovery;
+import dev.ashlar.access.peer.PeerRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -32,7 +34,7 @@ import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.coordinator.bootstrap.Answer;
 import dev.ashlar.coordinator.bootstrap.Bootstrap;
-import dev.ashlar.coordinator.bootstrap.Discovery;
+
 import dev.ashlar.coordinator.bootstrap.Formation;
 import dev.ashlar.coordinator.bootstrap.FormationFile;
 import dev.ashlar.coordinator.bootstrap.GroupMembers;
@@ -140,7 +142,8 @@ public class CoordinatorNode {
             directory.close();
             throw new StartRefusedException(e.getMessage());
         }
-        marker = new RunMarker(directory.path(), version);
+        access.peers().memberOf(() -> content.formation().map(Formation::clusterId).orElse(""));
+marker = new RunMarker(directory.path(), version);
         peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
         LOG.infof("coordinator %s, data in %s", self(), directory.path());
         var unused = loop.scheduleWithFixedDelay(this::runOnce, 0, TICK_MS, TimeUnit.MILLISECONDS);
@@ -211,7 +214,7 @@ public class CoordinatorNode {
         return Optional.of(new BootstrapStatus(
                 config.name(),
                 open.diskId(),
-                config.advertiseHost() + ":" + config.peerPort(),
+                PeerRules.address(config.advertiseHost(), config.peerPort()),
                 httpAddress(),
                 formation.map(Formation::clusterId).orElse(""),
                 formation.map(Formation::members).orElse(List.of()),
@@ -302,7 +305,7 @@ public class CoordinatorNode {
     }
 
     private String httpAddress() {
-        return config.advertiseHost() + ":" + httpPort;
+        return PeerRules.address(config.advertiseHost(), httpPort);
     }
 
     private StoreId self() {
@@ -415,7 +418,8 @@ public class CoordinatorNode {
         boolean urgent = running.group().leads() || !silentMembers().isEmpty();
         if (askedMs == 0 || nowMs - askedMs >= (urgent ? ASK_URGENTLY_EVERY_MS : ASK_EVERY_MS)) {
             var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
-            askedMs = nowMs;
+            storeAddresses().forEach(access.peers()::prefetch);
+askedMs = nowMs;
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.bootstrap;
 
+import dev.ashlar.access.peer.Discovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.ashlar.access;
 
+import dev.ashlar.access.peer.PeerRules;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ public final class Access implements AutoCloseable {
     private final Optional<TokenFiles> files;
     private final Optional<Certificates> certificates;
     private final String problem;
-    private final Names names = new Names();
+    private final PeerRules peers = new PeerRules(Names.ofProcess());
     private final Authenticator authenticator = new Authenticator();
 
     private Access(boolean on, Optional<TokenFiles> files, Optional<Certificates> certificates, String problem) {
@@ -180,8 +181,7 @@ public final class Access implements AutoCloseable {
                 on ? Optional.of(this::tokens) : Optional.empty(),
                 certificates.isPresent(),
                 rules,
-                authenticator,
-                origins);
+                authenticator, origins, peers);
     }
 
     private TokenTable tokens() {
@@ -217,6 +217,11 @@ public final class Access implements AutoCloseable {
         return !on || dataFormat < FORMAT_WITH_PEER_PROOFS || tokens().isPeerProof(proof);
     }
 
+    /** The rules that {@link #request}, {@link #exchange} and the {@link #filter} follow. */
+    public PeerRules peers() {
+        return peers;
+    }
+
     /** A client for the other processes, which shows them the certificate of this one. */
     public HttpClient client(Vertx vertx, HttpClientOptions options) {
         return vertx.createHttpClient(
@@ -224,9 +229,7 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * A request to another process of the cluster, {@linkplain #sign(RequestOptions) signed}. Its name is looked up off
-     * the event loop. The pool of connections is that of the address, so that a pod that comes back under another one
-     * is found.
+     * A request to another process of the cluster, {@linkplain #sign(RequestOptions) signed}, by the {@link PeerRules}.
      *
      * <p>On an event loop. Other threads must {@link #exchange}: they could be too late for an answer that is there at
      * once.
@@ -234,7 +237,7 @@ public final class Access implements AutoCloseable {
      * @return fails when the other process cannot be reached, and when the client is closed
      */
     public Future<HttpClientRequest> request(HttpClient client, RequestOptions request) {
-        return atAddress(client, request, Function.identity());
+        return peers.open(client, sign(request), Function.identity());
     }
 
     /**
@@ -243,30 +246,7 @@ public final class Access implements AutoCloseable {
      * @param body empty for none
      */
     public Future<HttpAnswer> exchange(HttpClient client, RequestOptions request, Buffer body) {
-        return atAddress(client, request, open -> HttpAnswer.of(open, body));
-    }
-
-    private <T> Future<T> atAddress(
-            HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
-        RequestOptions signed = sign(request);
-        CompletableFuture<InetAddress> found = names.address(signed.getHost());
-        // The usual case, on the way of every forwarded request: no hop to another turn of the loop.
-        if (found.isDone() && !found.isCompletedExceptionally()) {
-            return then.apply(to(client, signed, found.join()));
-        }
-        Context context = Vertx.currentContext();
-        return (context == null ? Future.fromCompletionStage(found) : Future.fromCompletionStage(found, context))
-                .compose(address -> then.apply(to(client, signed, address)));
-    }
-
-    private static Future<HttpClientRequest> to(HttpClient client, RequestOptions request, InetAddress address) {
-        try {
-            return client.request(
-                    request.setServer(SocketAddress.inetSocketAddress(request.getPort(), address.getHostAddress())));
-        } catch (IllegalStateException closed) {
-            // This process stops: its clients may be closed before its last requests are answered.
-            return Future.failedFuture(closed);
-        }
+        return peers.open(client, sign(request), open -> HttpAnswer.of(open, body));
     }
 
     /** The certificates of this process; empty without TLS. */

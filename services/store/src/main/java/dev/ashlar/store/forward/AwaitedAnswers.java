@@ -73,7 +73,7 @@ final class AwaitedAnswers {
         }
     }
 
-    /** Notes that a proxy has responded in a store's place. Each further write sent there would get an unknown outcome. */
+    /** Notes that a proxy or another cluster has responded in a store's place. Each further write to a proxy would get an unknown outcome. */
     void displaced(String address) {
         unreachable(address);
         displacedNanos.put(address, System.nanoTime());

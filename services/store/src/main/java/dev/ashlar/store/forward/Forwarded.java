@@ -8,7 +8,7 @@ public sealed interface Forwarded {
     /** The store itself responded, and not a proxy in its place. */
     record Answered(int status, MultiMap headers, Buffer body) implements Forwarded {}
 
-    /** No byte was sent, since there was no connection. */
+    /** The store has received nothing: there was no connection, or another cluster has its address. */
     record NotSent(String reason) implements Forwarded {}
 
     /** The request was sent, or may have been, and no response of the store came. */

@@ -35,9 +35,9 @@ import dev.ashlar.store.config.StoreMemory;
  *       threads.
  *   <li>Each connection carries one request at a time. A server answers pipelined requests one after the other, and
  *       writes that wait for each other's fsync would undo the batching.
- *   <li>The result is {@code NotSent} only when no byte can have left. Every later failure is {@code Lost}, also an
- *       answer that has not come some time after another store has become the leader ({@link AwaitedAnswers}).
- *       So is a response that does not {@linkplain Responses come from a store}.
+ *   <li>The result is {@code NotSent} only when no byte can have left, or another cluster has refused the request.
+ *       Every other failure is {@code Lost}. That includes a response that does not {@linkplain Responses come from a store},
+ *       and one that has not come some time after another store has become the leader ({@link AwaitedAnswers}).
  * </ol>
  *
  * <p>Must be called on an event loop. The callback runs on the same loop, exactly once.
@@ -189,7 +189,8 @@ public class Forwarder {
     }
 
     private static Forwarded answered(HttpClientResponse response, Buffer body) {
-        int status = response.statusCode();
+        if (Responses.isOfOtherCluster(response.headers())) { return new Forwarded.NotSent("another cluster has the address"); }
+int status = response.statusCode();
         return Responses.isProxyError(status, response.headers(), body) || isForeignSuccess(response)
                 ? new Forwarded.Lost(Responses.describeProxy(status))
                 : new Forwarded.Answered(status, response.headers(), body);

@@ -1,5 +1,6 @@
 package dev.ashlar.store.lifecycle;
 
+import dev.ashlar.access.peer.PeerRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -139,8 +140,8 @@ public class StoreNode {
                 config.name(),
                 directory.diskId(),
                 config.zone().orElse(""),
-                config.advertiseHost() + ":" + httpPort(),
-                config.advertiseHost() + ":" + config.peerPort(),
+                PeerRules.address(config.advertiseHost(), httpPort()),
+                PeerRules.address(config.advertiseHost(), config.peerPort()),
                 version(),
                 DataDirectory.newestFormat());
         LOG.infof("store %s.%s, data in %s", config.name(), directory.diskId(), directory.path());

@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.access.peer.Discovery;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -30,6 +31,7 @@ import dev.ashlar.access.peer.Responses;
  *   <li>A request goes first to the coordinator that answered last, then to every known one.
  *   <li>When a coordinator answers 503 and names the leader in {@code Ashlar-Leader}, that leader is next.
  *   <li>The coordinator that answers 200 is the first to be asked next time.
+ *   <li>The response of a proxy or of another cluster counts as silence.
  * </ol>
  *
  * <p>Blocks: never call it on an event loop. Not thread-safe.
@@ -37,7 +39,8 @@ import dev.ashlar.access.peer.Responses;
 final class CoordinatorClient {
     private static final long CALL_TIMEOUT_MS = 3_000;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
-    private static final int TRIES_MAX = 16;
+    private static final long DISCOVERY_TIMEOUT_MS = 10_000;
+private static final int TRIES_MAX = 16;
     private static final int CONFLICT = 409;
     private static final int SERVER_ERRORS = 500;
     private static final int UNAVAILABLE = 503;
@@ -49,14 +52,16 @@ final class CoordinatorClient {
 
         private final boolean refused;
         private final boolean unavailable;
-        private final boolean unanimous;
+        private final boolean unanimous; private final boolean otherCluster;
 
-        UnreachableException(String message, boolean refused, boolean unavailable, boolean unanimous) {
+        UnreachableException(String message, boolean refused, boolean unavailable, boolean unanimous, boolean otherCluster) {
             super(message, null, false, false);
             this.refused = refused;
             this.unavailable = unavailable;
-            this.unanimous = unanimous;
-        }
+            this.unanimous = unanimous; this.otherCluster = otherCluster; }
+
+/** Whether every coordinator belongs to another cluster. A single one may merely have got the address of a former pod. */
+boolean isOtherCluster() { return otherCluster; }
 
         /**
          * Whether every coordinator was silent or answered with a server error, such as 503 without a leader. A retry
@@ -77,16 +82,16 @@ final class CoordinatorClient {
         }
     }
 
-    private record Reply(int status, String leader, Buffer body) {}
+    private record Reply(int status, String leader, Buffer body, boolean isOfOtherCluster) {}
 
     private final HttpClient http;
-    private final CoordinatorAddresses addresses;
+    private final Discovery addresses;
     private final ObjectMapper json;
     private final Access access;
     private String last = "";
     private boolean uncertain;
 
-    CoordinatorClient(Vertx vertx, CoordinatorAddresses addresses, ObjectMapper json, Access access) {
+    CoordinatorClient(Vertx vertx, Discovery addresses, ObjectMapper json, Access access) {
         this.http = access.client(
                 vertx,
                 new HttpClientOptions()
@@ -119,11 +124,11 @@ final class CoordinatorClient {
         List<String> refusals = new ArrayList<>();
         boolean refused = false;
         boolean unavailable = true;
-        boolean unanimous = true;
+        boolean unanimous = true; int ofOtherCluster = 0;
         while (tried.size() < TRIES_MAX) {
             if (queue.isEmpty() && !resolved) {
                 resolved = true;
-                queue.addAll(addresses.find());
+                queue.addAll(discover());
                 continue;
             }
             if (queue.isEmpty()) {
@@ -144,10 +149,8 @@ final class CoordinatorClient {
                 unanimous &= REFUSALS.contains(reply.status());
                 unavailable &= reply.status() >= SERVER_ERRORS;
                 uncertain |= reply.status() >= SERVER_ERRORS && reply.status() != UNAVAILABLE;
-                refusals.add(
-                        reply.status() == CONFLICT
-                                ? base + " refuses: " + detail(reply)
-                                : base + " responded with " + reply.status());
+                ofOtherCluster += reply.isOfOtherCluster() ? 1 : 0;
+refusals.add(base + describe(reply));
                 if (!reply.leader().isEmpty()) {
                     queue.addFirst(reply.leader());
                 }
@@ -166,8 +169,15 @@ final class CoordinatorClient {
                 refusals.isEmpty() ? "no coordinator was found" : String.join("; ", refusals),
                 refused,
                 unavailable,
-                refused && unanimous);
-    }
+                refused && unanimous, ofOtherCluster > 0 && ofOtherCluster == tried.size()); }
+
+/** The {@code host:port} of the coordinators that a search would try. */
+List<String> addresses() { return addresses.known().stream().map(url -> url.replaceFirst("^https?://", "")).toList(); }
+
+private List<String> discover() throws InterruptedException {
+try { return addresses.find().toCompletionStage().toCompletableFuture().get(DISCOVERY_TIMEOUT_MS, TimeUnit.MILLISECONDS); }
+catch (ExecutionException | TimeoutException failed) { return addresses.known(); }
+}
 
     private Reply call(String url, Buffer body) throws ExecutionException, TimeoutException, InterruptedException {
         RequestOptions options = new RequestOptions()
@@ -186,11 +196,12 @@ final class CoordinatorClient {
 
     private static Reply reply(HttpAnswer answer) {
         String leader = answer.headers().get("Ashlar-Leader");
-        return new Reply(answer.status(), leader == null ? "" : leader.replaceFirst("/$", ""), answer.body());
+        return new Reply(answer.status(), leader == null ? "" : leader.replaceFirst("/$", ""), answer.body(), Responses.isOfOtherCluster(answer.headers()));
     }
 
-    private String detail(Reply reply) throws java.io.IOException {
-        return json.readTree(reply.body().getBytes()).path("detail").asText();
+    private String describe(Reply reply) throws java.io.IOException {
+if (reply.isOfOtherCluster()) { return " belongs to another cluster"; }
+return reply.status() == CONFLICT ? " refuses: " + json.readTree(reply.body().getBytes()).path("detail").asText() : " responded with " + reply.status();
     }
 
     private Buffer encode(Object request) {

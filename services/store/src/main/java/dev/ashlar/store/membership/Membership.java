@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.access.peer.Discovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,7 @@ public class Membership {
     private final Access access;
     private volatile MembershipAgent agent;
     private volatile RegisterRequest identity;
-    private volatile String coordinators = "";
+    private volatile Discovery coordinators;
     private CoordinatorClient stopClient;
 
     @Inject
@@ -71,13 +72,13 @@ public class Membership {
             IntConsumer format)
             throws IOException {
         map.load(new MapFile(disk, json));
+access.peers().memberOf(() -> map.state().clusterId());
         LastStart lastStart = new LastStart(disk.path(), mark(disk));
         identity = as;
-        coordinators = whereCoordinatorsAre;
+        coordinators = new Discovery(vertx, whereCoordinatorsAre, 0);
         CoordinatorClient client = client();
         agent = new MembershipAgent(
-                as,
-                client,
+                as, client, access.peers(),
                 map,
                 replicas,
                 lastStart,
@@ -198,7 +199,7 @@ public class Membership {
     }
 
     private CoordinatorClient client() {
-        return new CoordinatorClient(vertx, new CoordinatorAddresses(vertx, coordinators), json, access);
+        return new CoordinatorClient(vertx, coordinators, json, access);
     }
 
     /** Name of this process; empty before {@link #start}. */

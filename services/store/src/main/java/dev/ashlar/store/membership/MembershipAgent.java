@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.access.peer.PeerRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,8 @@ import dev.ashlar.store.replica.Replicas;
  *   <li>Registration goes on for as long as it takes, with randomized pauses that grow from 0.1 s to 5 s.
  *   <li>When no coordinator has been reachable for a while, and this disk knows its cluster and its last incarnation
  *       ({@link LastStart}), the store serves with those while registration goes on.
- *   <li>A coordinator of another cluster is refused: the stores of that cluster would vote on this disk's data.
+ *   <li>Registration ends the process when all coordinators belong to another cluster, whose stores would vote on this
+ *       disk's data.
  *   <li>When the coordinators know that this disk is an older copy, its replicas do not run again:
  *       {@link OutdatedReplicas}.
  *   <li>Each heartbeat reports every replica, and its answer brings the map and orders.
@@ -72,7 +74,7 @@ final class MembershipAgent implements AutoCloseable {
     }
 
     private final RegisterRequest identity;
-    private final CoordinatorClient coordinators;
+    private final CoordinatorClient coordinators; private final PeerRules peers;
     private final ClusterMap map;
     private final Replicas replicas;
     private final OrderRunner orders;
@@ -92,15 +94,14 @@ final class MembershipAgent implements AutoCloseable {
 
     MembershipAgent(
             RegisterRequest identity,
-            CoordinatorClient coordinators,
-            ClusterMap map,
+            CoordinatorClient coordinators, PeerRules peers, ClusterMap map,
             Replicas replicas,
             LastStart lastStart,
             OutdatedReplicas outdated,
             long aloneAfterMs,
             Owner owner) {
         this.identity = identity;
-        this.coordinators = coordinators;
+        this.coordinators = coordinators; this.peers = peers;
         this.map = map;
         this.replicas = replicas;
         this.lastStart = lastStart;
@@ -222,7 +223,8 @@ final class MembershipAgent implements AutoCloseable {
                         coordinators.last(), response.clusterId(), response.incarnation(), response.shards());
                 return Optional.of(response);
             } catch (CoordinatorClient.UnreachableException e) {
-                if (!e.getMessage().equals(lastProblem)) {
+                if (e.isOtherCluster()) { throw otherCluster(e.getMessage()); }
+if (!e.getMessage().equals(lastProblem)) {
                     lastProblem = e.getMessage();
                     LOG.infof("registration failed, retrying: %s", lastProblem);
                 }
@@ -284,10 +286,8 @@ final class MembershipAgent implements AutoCloseable {
     private void checkCluster(RegisterResponse response) throws IOException {
         MapState known = map.state();
         if (!known.clusterId().isEmpty() && !known.clusterId().equals(response.clusterId())) {
-            throw new IOException("this disk belongs to cluster " + known.clusterId() + ", the coordinator at "
-                    + coordinators.last() + " to cluster " + response.clusterId()
-                    + ". Keep this data: either ASHLAR_COORDINATORS names another cluster, or the coordinators have lost"
-                    + " their disks and formed a new one. docs/operations/quorum-loss.md says what to do");
+            // Only a coordinator before 0.5.0 registers a store that names another cluster.
+throw otherCluster(coordinators.last() + " belongs to cluster " + response.clusterId());
         }
         if (known.shards() != 0 && known.shards() != response.shards()) {
             throw new IOException("this disk belongs to a cluster of " + known.shards()
@@ -296,7 +296,20 @@ final class MembershipAgent implements AutoCloseable {
         }
     }
 
-    private void heartbeats(RegisterResponse registered) throws InterruptedException, IOException {
+    private IOException otherCluster(String found) {
+return new IOException("this disk belongs to cluster " + map.state().clusterId() + ", but " + found
++ ". Keep this data: either ASHLAR_COORDINATORS names another cluster, or the coordinators have lost"
++ " their disks and formed a new one. docs/operations/quorum-loss.md says what to do");
+}
+
+/** Resolves the peers that this store may have to call after the next election. */
+private void prefetchPeers() {
+map.state().stores().forEach(store -> peers.prefetch(store.httpAddress()));
+map.coordinators().forEach(coordinator -> peers.prefetch(coordinator.httpAddress()));
+coordinators.addresses().forEach(peers::prefetch);
+}
+
+private void heartbeats(RegisterResponse registered) throws InterruptedException, IOException {
         long intervalMs = Math.clamp(registered.heartbeatMs(), 100, 10_000);
         long firstNanos = System.nanoTime();
         while (!closed) {
@@ -311,7 +324,8 @@ final class MembershipAgent implements AutoCloseable {
                 }
                 registration = new Registration(true, false, false, registered.incarnation(), "", e.getMessage());
             }
-            boolean hurry = starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS;
+            prefetchPeers();
+boolean hurry = starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS;
             var unused = beatNow.tryAcquire(
                     hurry ? Math.min(intervalMs, STARTING_BEAT_MS) : intervalMs, TimeUnit.MILLISECONDS);
         }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.forward;
 
+import dev.ashlar.common.cluster.ClusterHeader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -194,7 +195,14 @@ class ForwarderTest {
         assertThat(isHeld.get(SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
     }
 
-    private int proxy(int status) throws Exception {
+    @Test
+void aRequestThatAnotherClusterRefusesMayBeSentAgain() throws Exception {
+int port = serve(request -> request.response().setStatusCode(503).putHeader(ClusterHeader.NAME, ClusterHeader.OTHER).end());
+
+assertThat(sendMessage(port, () -> false).get(SECONDS_MAX, TimeUnit.SECONDS)).isInstanceOf(Forwarded.NotSent.class);
+}
+
+private int proxy(int status) throws Exception {
         return serve(request -> request.response()
                 .setStatusCode(status)
                 .putHeader("Content-Type", "text/plain")

@@ -1,5 +1,10 @@
 package dev.ashlar.store.membership;
 
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.Handler;
+import dev.ashlar.access.peer.Discovery;
+import dev.ashlar.common.cluster.ClusterHeader;
+import org.junit.jupiter.params.provider.ValueSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -68,25 +73,34 @@ class CoordinatorClientTest {
         assertThat(client.isUncertain()).isFalse();
     }
 
-    /** @param body the name of an {@link ErrorCode} for a problem, or else the body itself */
-    private CoordinatorClient client(int status, String body) throws Exception {
-        int port = vertx.createHttpServer()
-                .requestHandler(request -> {
-                    if (body.matches("[A-Z_]+")) {
-                        ProblemAnswer.send(request, new ApiException(ErrorCode.valueOf(body), "refused"));
-                    } else {
-                        request.response().setStatusCode(status).end(body);
-                    }
-                })
-                .listen(0, "127.0.0.1")
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS)
-                .actualPort();
-        return new CoordinatorClient(
-                vertx,
-                new CoordinatorAddresses(vertx, "http://127.0.0.1:" + port),
-                new ObjectMapper(),
-                Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1"));
+    @ParameterizedTest
+@ValueSource(booleans = {true, false})
+void oneCoordinatorOfAnotherClusterIsMerelyUnavailable(boolean areAllForeign) throws Exception {
+Handler<HttpServerRequest> foreign = request -> request.response().setStatusCode(503).putHeader(ClusterHeader.NAME, ClusterHeader.OTHER).end();
+CoordinatorClient client = client(serve(foreign) + "," + serve(areAllForeign ? foreign : respond(503, "NO_LEADER")));
+
+assertThatThrownBy(() -> client.post("/", Map.of(), Map.class)).hasMessageContaining("belongs to another cluster")
+.isInstanceOfSatisfying(CoordinatorClient.UnreachableException.class, failed -> {
+assertThat(failed.isOtherCluster()).isEqualTo(areAllForeign);
+assertThat(failed.isUnavailable()).isTrue();
+assertThat(failed.isUnanimous()).isFalse();
+});
+assertThat(client.isUncertain()).isFalse();
+}
+
+/** @param body the name of an {@link ErrorCode} for a problem, or else the body itself */
+private static Handler<HttpServerRequest> respond(int status, String body) {
+return body.matches("[A-Z_]+") ? request -> ProblemAnswer.send(request, new ApiException(ErrorCode.valueOf(body), "refused"))
+: request -> request.response().setStatusCode(status).end(body);
+}
+
+private String serve(Handler<HttpServerRequest> handler) throws Exception {
+return "http://127.0.0.1:" + vertx.createHttpServer().requestHandler(handler).listen(0, "127.0.0.1").toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS).actualPort();
+}
+
+private CoordinatorClient client(int status, String body) throws Exception { return client(serve(respond(status, body))); }
+
+private CoordinatorClient client(String urls) {
+return new CoordinatorClient(vertx, new Discovery(vertx, urls, 0), new ObjectMapper(), Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1"));
     }
 }

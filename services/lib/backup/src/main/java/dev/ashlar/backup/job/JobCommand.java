@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.common.dns.NameCache;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,8 @@ public final class JobCommand {
             System.err.println("usage: backup DIRECTORY, restore PATH, or archive");
             return EXIT_USAGE;
         }
-        quietLogs();
+        NameCache.keepLastAddresses();
+quietLogs();
         return switch (args[0]) {
             case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
             case RESTORE -> RestoreJob.run(Path.of(args[1]), environment);

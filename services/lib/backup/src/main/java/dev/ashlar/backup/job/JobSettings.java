@@ -1,5 +1,9 @@
 package dev.ashlar.backup.job;
 
+import dev.ashlar.common.cluster.ClusterHeader;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Call;
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -33,7 +37,27 @@ record JobSettings(Map<String, String> environment) {
         return ApiClient.patient(connection());
     }
 
-    /** Without the variable a restore writes no temporary file: a pod is evicted when a volume exceeds its limit. */
+    /**
+ * A client for a Job of several requests, which must all reach the same cluster. The id is that of the running cluster, and never
+ * that of a backup. A Job that starts again learns it again.
+ */
+ApiClient storesOfOneCluster() throws IOException, InterruptedException {
+ApiClient stores = stores();
+try { stores.addHeader(ClusterHeader.NAME, awaitClusterId(stores)); return stores; }
+catch (IOException | InterruptedException | RuntimeException failed) { stores.close(); throw failed; }
+}
+
+private String awaitClusterId(ApiClient stores) throws IOException, InterruptedException {
+long deadlineNanos = System.nanoTime() + timeout().toNanos();
+do {
+JsonValue view = JsonValue.parse(stores.ask(Call.get("/v1/cluster")).body());
+if (view.path("shards").size() > 0) { return view.path("cluster_id").asText(); }
+TimeUnit.SECONDS.sleep(1);
+} while (System.nanoTime() - deadlineNanos < 0);
+throw new IOException("the cluster has no shards yet. Nothing was changed");
+}
+
+/** Without the variable a restore writes no temporary file: a pod is evicted when a volume exceeds its limit. */
     Optional<Path> sortDirectory() {
         return text("ASHLAR_SORT_DIR").map(Path::of);
     }

@@ -56,7 +56,7 @@ final class RestoreJob {
 
     static int run(Path path, Map<String, String> environment) {
         JobSettings settings = new JobSettings(environment);
-        try (ApiClient stores = settings.stores()) {
+        try (ApiClient stores = settings.storesOfOneCluster()) {
             new RestoreJob(settings, stores).restore(path);
             return 0;
         } catch (RefusedException | AshlarException | IOException e) {

@@ -1,5 +1,9 @@
 package dev.ashlar.client.http;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.HashMap;
+import java.util.Map;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -21,6 +25,8 @@ public final class ApiClient implements AutoCloseable {
     private final Transport gathered;
 
     private final CountDownLatch closed = new CountDownLatch(1);
+
+ private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
 
     private ApiClient(Connection connection, boolean patient, Transport transport) {
         this.connection = connection;
@@ -53,7 +59,17 @@ public final class ApiClient implements AutoCloseable {
         return new Transport.Pooled(connection.newHttp(), connection);
     }
 
-    /** The answer, or an {@link AshlarException} that says what went wrong when it is not a success. */
+    /** Sends a header with all further calls. */
+public void addHeader(String name, String value) { commonHeaders.put(name, value); }
+
+private Call withCommonHeaders(Call call) {
+if (commonHeaders.isEmpty()) { return call; }
+Map<String, String> headers = new HashMap<>(call.headers());
+headers.putAll(commonHeaders);
+return new Call(call.method(), call.path(), headers, call.body());
+}
+
+/** The answer, or an {@link AshlarException} that says what went wrong when it is not a success. */
     public Answer ask(Call call) throws InterruptedException {
         return ask(call, Route.inOrder(connection.endpoints()));
     }
@@ -74,17 +90,18 @@ public final class ApiClient implements AutoCloseable {
 
     /** The same, by a route of its own. */
     public Answer send(Call call, Route route) throws InterruptedException {
-        return new Attempts(transport, connection, patient, closed, call, route).run();
+        return new Attempts(transport, connection, patient, closed, withCommonHeaders(call), route).run();
     }
 
     /** The same for a write of one key, which may share a request with those of other threads. */
     public Answer sendGathered(Call call, Route route) throws InterruptedException {
-        return new Attempts(gathered, connection, patient, closed, call, route).run();
+        // A shared request has no headers of its calls.
+return commonHeaders.isEmpty() ? new Attempts(gathered, connection, patient, closed, call, route).run() : send(call, route);
     }
 
     /** Sends it once, to one server. */
     public Answer once(URI endpoint, Call call) throws IOException, InterruptedException {
-        return transport.send(endpoint, call, connection.timeout());
+        return transport.send(endpoint, withCommonHeaders(call), connection.timeout());
     }
 
     /**
@@ -94,7 +111,7 @@ public final class ApiClient implements AutoCloseable {
      */
     public HttpResponse<InputStream> open(URI endpoint, Call call, Duration timeout)
             throws IOException, InterruptedException {
-        return (transport instanceof Transport.Pooled own ? own : pooled(connection)).open(endpoint, call, timeout);
+        return (transport instanceof Transport.Pooled own ? own : pooled(connection)).open(endpoint, withCommonHeaders(call), timeout);
     }
 
     /**

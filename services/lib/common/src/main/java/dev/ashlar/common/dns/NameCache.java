@@ -17,11 +17,22 @@ public final class NameCache {
     /** Cache time of a failed lookup, in seconds. */
     public static final int NOT_FOUND_SECONDS = 1;
 
+    /** How long the JDK uses the last address of a name whose lookups fail, in seconds. */
+    private static final int STALE_SECONDS = 24 * 3_600;
+
     private NameCache() {}
 
     /** Must be called once, before the first lookup of the process. */
     public static void shorten() {
         Security.setProperty("networkaddress.cache.ttl", Integer.toString(FOUND_SECONDS));
         Security.setProperty("networkaddress.cache.negative.ttl", Integer.toString(NOT_FOUND_SECONDS));
+    }
+
+    /**
+     * Makes the JDK fall back to the last address after a failed lookup. For the Jobs and the archiver, whose HTTP client cannot use
+     * {@link Names}. Must be called before the first lookup of the process.
+     */
+    public static void keepLastAddresses() {
+        Security.setProperty("networkaddress.cache.stale.ttl", Integer.toString(STALE_SECONDS));
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.common.dns;
 
+import java.util.OptionalLong;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
@@ -18,9 +19,12 @@ import java.util.function.LongSupplier;
  * would stall all connections of the loop.
  *
  * <p>Threads of this class look up each name once at a time, and cache the address for {@link NameCache#FOUND_SECONDS}.
- * A later request waits for a new lookup, but at most until that lookup has taken {@link #PATIENCE_MS}. Then it gets
- * the last known address if that is not older than {@link #KEPT_SECONDS}; while the name server is silent, further
- * requests get it at once. All waiting requests receive the error of a failed lookup.
+ * A later request waits for a new lookup, but at most until that lookup has taken {@link #PATIENCE_MS}. If the lookup
+ * fails or takes longer, the request gets the last known address, however old. That also holds for a name that no longer
+ * exists, which the JDK does not tell from a failure of the name server.
+ *
+ * <p>Such a fallback address may belong to another pod by now. It is kept while callers {@link #confirm} it, and dropped when a
+ * caller {@link #reject}s it, or {@link #KEPT_SECONDS} after a use that nobody has confirmed.
  *
  * <p>Any thread may call this class. Callbacks on the result run on the caller's thread, a lookup thread or a timer
  * thread, so pass longer work on.
@@ -29,7 +33,7 @@ public final class Names {
     /** Maximum wait for a lookup while an older address is known, in milliseconds. */
     public static final int PATIENCE_MS = 300;
 
-    /** Maximum age of an address that is used while the name server does not respond, in seconds. */
+    /** How long a fallback address is used without a confirmation, in seconds. A container can restart in that time. */
     public static final int KEPT_SECONDS = 300;
 
     /** Maximum wait for a lookup, in milliseconds. */
@@ -43,11 +47,17 @@ public final class Names {
 
     private static final int IDLE_SECONDS = 30;
 
+    /** Minimum interval between two prefetches of a name. */
+    static final int PREFETCH_SECONDS = 10;
+
+    private static Names ofProcess;
+
     private final Lookup lookup;
     private final Executor threads;
     private final LongSupplier nanos;
     private final Map<String, Found> known = new ConcurrentHashMap<>();
     private final Map<String, Running> running = new ConcurrentHashMap<>();
+ private final Map<String, Long> prefetchedNanos = new ConcurrentHashMap<>();
 
     /** A blocking resolver. */
     @FunctionalInterface
@@ -56,7 +66,34 @@ public final class Names {
         InetAddress of(String name) throws UnknownHostException;
     }
 
-    private record Found(InetAddress address, long atNanos) {}
+    /** The result of the last successful lookup of a name. */
+    private static final class Found {
+        private final InetAddress address;
+
+        /** End of the last lookup, successful or not. */
+        private volatile long checkedNanos;
+
+        private volatile boolean hasLookupFailed;
+
+        /** First use as a fallback since the last confirmation. */
+        private volatile OptionalLong unconfirmedNanos = OptionalLong.empty();
+
+        Found(InetAddress address, long nowNanos) {
+            this.address = address;
+            this.checkedNanos = nowNanos;
+        }
+
+        InetAddress asFallback(long nowNanos) {
+            if (unconfirmedNanos.isEmpty()) {
+                unconfirmedNanos = OptionalLong.of(nowNanos);
+            }
+            return address;
+        }
+
+        boolean isExpired(long nowNanos) {
+            return nowNanos - unconfirmedNanos.orElse(nowNanos) >= TimeUnit.SECONDS.toNanos(KEPT_SECONDS);
+        }
+    }
 
     private record Running(CompletableFuture<InetAddress> answer, long sinceNanos) {}
 
@@ -76,6 +113,14 @@ public final class Names {
         this.nanos = nanos;
     }
 
+    /** The instance that Raft and the HTTP calls to peers share. It is created late, to stay out of a native image's heap. */
+    public static synchronized Names ofProcess() {
+        if (ofProcess == null) {
+            ofProcess = new Names();
+        }
+        return ofProcess;
+    }
+
     /**
      * Looks up the address of a name. The result keeps the name as its host name. A literal address is returned at
      * once.
@@ -88,16 +133,16 @@ public final class Names {
         }
         long now = nanos.getAsLong();
         Found last = known.get(name);
-        long age = last == null ? Long.MAX_VALUE : now - last.atNanos();
-        if (age < TimeUnit.SECONDS.toNanos(NameCache.FOUND_SECONDS)) {
-            return CompletableFuture.completedFuture(last.address());
+        boolean isKnown = last != null && !last.isExpired(now);
+        if (isKnown && now - last.checkedNanos < TimeUnit.SECONDS.toNanos(NameCache.FOUND_SECONDS)) {
+            return CompletableFuture.completedFuture(last.hasLookupFailed ? last.asFallback(now) : last.address);
         }
         Running asked = look(name, now);
-        if (age < TimeUnit.SECONDS.toNanos(KEPT_SECONDS)) {
+        if (isKnown) {
             long remainingNanos = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS) - (now - asked.sinceNanos());
             return remainingNanos <= 0
-                    ? CompletableFuture.completedFuture(last.address())
-                    : asked.answer().copy().completeOnTimeout(last.address(), remainingNanos, TimeUnit.NANOSECONDS);
+                    ? CompletableFuture.completedFuture(last.asFallback(now))
+                    : asked.answer().copy().orTimeout(remainingNanos, TimeUnit.NANOSECONDS).exceptionally(failed -> last.asFallback(now));
         }
         return asked.answer()
                 .copy()
@@ -106,6 +151,39 @@ public final class Names {
                         e instanceof TimeoutException
                                 ? new UnknownHostException(name + ": the name server did not respond in time")
                                 : e));
+    }
+
+    /** Looks a name up in the background, so that it has a fallback address before its first use. Cheap to repeat. */
+    public void prefetch(String name) {
+        long now = nanos.getAsLong();
+        Long before = prefetchedNanos.get(name);
+        if (isLiteral(name) || (before != null && now - before < TimeUnit.SECONDS.toNanos(PREFETCH_SECONDS))) {
+            return;
+        }
+        if (prefetchedNanos.size() >= NAMES_MAX) {
+            prefetchedNanos.clear();
+        }
+        prefetchedNanos.put(name, now);
+        var unused = look(name, now);
+    }
+
+    /** Whether a name has a fallback address in use that awaits {@link #confirm} or {@link #reject}. */
+    public boolean isUnconfirmed(String name) {
+        Found last = known.get(name);
+        return last != null && last.unconfirmedNanos.isPresent();
+    }
+
+    /** Notes that the right peer has responded at an address. */
+    public void confirm(String name, InetAddress address) {
+        Found last = known.get(name);
+        if (last != null && last.address.equals(address)) {
+            last.unconfirmedNanos = OptionalLong.empty();
+        }
+    }
+
+    /** Forgets an address at which the wrong peer has responded. */
+    public void reject(String name, InetAddress address) {
+        known.computeIfPresent(name, (same, last) -> last.address.equals(address) ? null : last);
     }
 
     private Running look(String name, long now) {
@@ -121,6 +199,8 @@ public final class Names {
                 running.remove(name);
                 mine.answer().complete(address);
             } catch (UnknownHostException | RuntimeException e) {
+Found last = known.get(name);
+if (last != null) { last.hasLookupFailed = true; last.checkedNanos = nanos.getAsLong(); }
                 running.remove(name);
                 mine.answer().completeExceptionally(e);
             }
@@ -131,7 +211,7 @@ public final class Names {
     private void remember(String name, InetAddress address) {
         if (known.size() >= NAMES_MAX && !known.containsKey(name)) {
             long before = nanos.getAsLong() - TimeUnit.SECONDS.toNanos(KEPT_SECONDS);
-            known.values().removeIf(found -> found.atNanos() - before < 0);
+            known.values().removeIf(found -> found.checkedNanos - before < 0);
         }
         if (known.size() < NAMES_MAX || known.containsKey(name)) {
             known.put(name, new Found(address, nanos.getAsLong()));

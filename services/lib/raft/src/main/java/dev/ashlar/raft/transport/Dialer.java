@@ -40,7 +40,9 @@ final class Dialer {
         Future.fromCompletionStage(
                         local.names().address(address.get().host()),
                         local.vertx().getOrCreateContext())
-                .compose(found -> connect(found, address.get()))
+                .compose(found -> {
+promise.future().onSuccess(_ -> local.names().confirm(address.get().host(), found));
+return connect(found, address.get()); })
                 .onComplete(connected -> {
                     if (connected.failed()) {
                         promise.fail(new IOException(

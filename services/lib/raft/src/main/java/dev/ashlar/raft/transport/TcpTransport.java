@@ -71,7 +71,7 @@ public final class TcpTransport implements PeerTransport {
      * @throws IOException when the port cannot be bound
      */
     public static TcpTransport start(Vertx vertx, HostOptions options, PeerHandler handler) throws IOException {
-        return start(vertx, options, handler, Timings.DEFAULT, new Names());
+        return start(vertx, options, handler, Timings.DEFAULT, Names.ofProcess());
     }
 
     static TcpTransport start(Vertx vertx, HostOptions options, PeerHandler handler, Timings timings, Names names)

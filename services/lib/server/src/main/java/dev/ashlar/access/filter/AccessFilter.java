@@ -1,5 +1,6 @@
 package dev.ashlar.access.filter;
 
+import dev.ashlar.access.peer.PeerRules;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -23,6 +24,7 @@ import dev.ashlar.common.error.ErrorCode;
  * In front of all routes: nothing is served that has not passed here.
  *
  * <ol>
+ *   <li>A request for another cluster is refused ({@link PeerRules}), before its token can count as a failed login.
  *   <li>A process that asks for no tokens lets everything pass but changes by pages of other {@link Origins}; its
  *       address is the loopback, or somebody said so by name.
  *   <li>What needs nothing passes.
@@ -48,7 +50,7 @@ public final class AccessFilter {
     private final boolean peersShowCertificates;
     private final Rules rules;
     private final Authenticator authenticator;
-    private final Origins origins;
+    private final Origins origins; private final PeerRules peers;
     private final LongAdder withoutToken = new LongAdder();
     private final LongAdder forbidden = new LongAdder();
 
@@ -64,12 +66,12 @@ public final class AccessFilter {
             boolean peersShowCertificates,
             Rules rules,
             Authenticator authenticator,
-            Origins origins) {
+            Origins origins, PeerRules peers) {
         this.tokens = tokens;
         this.peersShowCertificates = peersShowCertificates;
         this.rules = rules;
         this.authenticator = authenticator;
-        this.origins = origins;
+        this.origins = origins; this.peers = peers;
     }
 
     /**
@@ -167,7 +169,8 @@ public final class AccessFilter {
         HttpServerRequest request = routing.request();
         CacheHeaders.set(request.response());
         try {
-            oneHost(request);
+            peers.admit(request);
+oneHost(request);
             String path = path(routing);
             if (tokens.isPresent()) {
                 check(request, path, tokens.get().get());

@@ -1,5 +1,6 @@
 package dev.ashlar.access.peer;
 
+import dev.ashlar.common.cluster.ClusterHeader;
 import java.util.Map;
 
 import io.vertx.core.MultiMap;
@@ -35,6 +36,11 @@ public final class Responses {
             }
         }
         return false;
+    }
+
+    /** Whether a process of another cluster has refused the request, and so has executed nothing. */
+    public static boolean isOfOtherCluster(MultiMap headers) {
+        return ClusterHeader.OTHER.equals(headers.get(ClusterHeader.NAME));
     }
 
     /** Whether a response has the media type of Ashlar's errors, which some gateways use too. */

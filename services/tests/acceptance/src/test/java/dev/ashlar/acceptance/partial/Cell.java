@@ -15,7 +15,10 @@ record Cell(Fault fault, Target target, boolean stops) {
         COORDINATOR
     }
 
-    /** Such as {@code slow-disk/leader/alone}. */
+    /** Failing DNS hits all processes, so its target only selects the member that stops. */
+boolean repeatsAnother() { return fault == Fault.FAILING_DNS && !stops && target != Target.FOLLOWER; }
+
+/** Such as {@code slow-disk/leader/alone}. */
     String name() {
         return (fault + "/" + target + (stops ? "/stop" : "/alone"))
                 .toLowerCase(Locale.ROOT)
@@ -24,7 +27,7 @@ record Cell(Fault fault, Target target, boolean stops) {
 
     /**
      * Pattern of the reason that the status gives beside the name of the sick process. Empty for a coordinator's slow link,
-     * which delays nothing.
+     * which delays nothing, and for failing DNS.
      */
     Optional<String> reason() {
         String unreachable = "does not (follow|respond)";
@@ -32,7 +35,8 @@ record Cell(Fault fault, Target target, boolean stops) {
             case SLOW_DISK -> Optional.of("disk_degraded|disk_slow");
             case HANGING_DISK -> Optional.of("disk_slow");
             case FULL_DISK -> Optional.of("disk_full");
-            case IO_ERROR -> Optional.of(unreachable + "|down|silent|suspect");
+            case FAILING_DNS -> Optional.empty();
+case IO_ERROR, DEAD_BEHIND_PROXY -> Optional.of(unreachable + "|down|silent|suspect");
             case SLOW_LINK ->
                 switch (target) {
                     case LEADER -> Optional.of("link_slow");
@@ -61,6 +65,6 @@ record Cell(Fault fault, Target target, boolean stops) {
     }
 
     boolean victimExits() {
-        return fault == Fault.IO_ERROR || (fault == Fault.DAMAGED_BLOCK && target == Target.COORDINATOR);
+        return fault == Fault.IO_ERROR || fault == Fault.DEAD_BEHIND_PROXY || (fault == Fault.DAMAGED_BLOCK && target == Target.COORDINATOR);
     }
 }

@@ -144,7 +144,10 @@ final class CellRun {
                 require(local.isReady(process), process.name() + " is healthy, but not ready");
             }
         }
-        if (cell.losesLeader()) {
+        if (cell.fault() == Fault.FAILING_DNS && cell.stops()) {
+local.await("the stop to be permitted without DNS", () -> !roles.other().isAlive());
+}
+if (cell.losesLeader()) {
             require(!local.isReady(roles.sick()), roles.sick().name() + " has no leader, but is ready");
         }
     }

@@ -1,5 +1,6 @@
 package dev.ashlar.acceptance.partial;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -52,7 +53,7 @@ final class FaultyCluster implements AutoCloseable {
         try (InputStream source = FaultyCluster.class.getResourceAsStream("faults.c")) {
             Files.copy(source, controls.resolve("faults.c"));
         }
-        Process compiler = new ProcessBuilder("cc", "-Wall", "-shared", "-fPIC", "-o", "faults.so", "faults.c")
+        Process compiler = new ProcessBuilder("cc", "-Wall", "-shared", "-fPIC", "-o", "faults.so", "faults.c", "-ldl")
                 .directory(controls.toFile())
                 .redirectErrorStream(true)
                 .start();
@@ -69,7 +70,8 @@ final class FaultyCluster implements AutoCloseable {
         environment.put("LD_PRELOAD", controls.resolve("faults.so").toString());
         environment.put("FAULT_DELAY_FILE", control(name + ".delay", "0").toString());
         environment.put("FAULT_ERROR_FILE", controls.resolve(name + ".error").toString());
-        environment.put("FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS));
+        environment.put("FAULT_DNS_FILE", controls.resolve("dns").toString());
+environment.put("FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS));
     }
 
     private Path control(String file, String content) {
@@ -96,7 +98,10 @@ final class FaultyCluster implements AutoCloseable {
         control(process.name() + ".delay", Long.toString(delay.toMillis()));
     }
 
-    /** Returns when one sync of the process has failed. */
+    /** Fails all lookups of all processes, until the result is closed. */
+Closeable failDns() { Path file = control("dns", ""); return () -> Files.delete(file); }
+
+/** Returns when one sync of the process has failed. */
     void failOneSync(ServerProcess process) {
         Path file = control(process.name() + ".error", "");
         cluster.await("a sync of " + process.name(), () -> !Files.exists(file));

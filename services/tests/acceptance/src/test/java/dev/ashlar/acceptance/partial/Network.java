@@ -14,7 +14,10 @@ final class Network implements AutoCloseable {
     static final int SLOW_BYTES_PER_S = 2_000_000;
     private static final long SLOW_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final Map<String, Cable> cables = new ConcurrentHashMap<>();
+    /** Domain of the names that faults.c resolves. */
+private static final String DOMAIN = ".ashlar.test";
+
+private final Map<String, Cable> cables = new ConcurrentHashMap<>();
     private final Map<String, String> namesBySource = new ConcurrentHashMap<>();
 
     /** Times at which the two directions of the slow link are idle again. */
@@ -35,8 +38,9 @@ final class Network implements AutoCloseable {
             String peer = namesBySource.getOrDefault(dialer.getHostAddress(), "a client");
             pass(isInbound ? peer : name, isInbound ? name : peer, bytes);
         }));
-        String host = environment.get("ASHLAR_ADVERTISE_HOST");
-        environment.compute("ASHLAR_COORDINATORS", (_, urls) -> urls.replace("127.0.0.1", host));
+        environment.put("FAULT_DNS_ADDRESS", environment.get("ASHLAR_ADVERTISE_HOST"));
+environment.put("ASHLAR_ADVERTISE_HOST", name + DOMAIN);
+environment.compute("ASHLAR_COORDINATORS", (_, urls) -> urls.replace("127.0.0.1", "coordinators" + DOMAIN));
     }
 
     private void pass(String from, String to, int bytes) throws InterruptedException {
@@ -68,7 +72,10 @@ final class Network implements AutoCloseable {
         cables.get(process.name()).cut();
     }
 
-    void slowDown(ServerProcess process) {
+    /** Makes a proxy respond to the HTTP requests that peers send to a process. */
+void respondInPlaceOf(ServerProcess process, boolean responds) { cables.get(process.name()).replaceResponses(responds); }
+
+void slowDown(ServerProcess process) {
         slow = process.name();
     }
 

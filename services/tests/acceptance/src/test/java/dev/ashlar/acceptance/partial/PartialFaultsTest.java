@@ -55,7 +55,7 @@ class PartialFaultsTest {
 
     private static List<Cell> selected(Fault fault, Cell.Target target) {
         return Stream.of(new Cell(fault, target, false), new Cell(fault, target, true))
-                .filter(cell -> CELLS.matcher(cell.name()).find())
+                .filter(cell -> !cell.repeatsAnother() && CELLS.matcher(cell.name()).find())
                 .toList();
     }
 

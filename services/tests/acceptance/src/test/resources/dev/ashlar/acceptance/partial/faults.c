@@ -3,11 +3,15 @@
 //   FAULT_ERROR_FILE   if this file exists, the next fdatasync deletes it and fails with EIO
 //   FAULT_SOURCE       source address of outgoing connections, by which a proxy knows the process
 //   FAULT_DESCRIPTORS  limit of open files
+//   FAULT_DNS_FILE     names below .ashlar.test resolve to FAULT_DNS_ADDRESS, and fail while this file exists
 #define _GNU_SOURCE
 #include <arpa/inet.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
 #include <time.h>
@@ -54,6 +58,17 @@ int fdatasync(int file) {
         return -1;
     }
     return syscall(SYS_fdatasync, file);
+}
+
+int getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **found) {
+    if (name && strstr(name, ".ashlar.test")) {
+        if (access(getenv("FAULT_DNS_FILE"), F_OK) == 0) {
+            return EAI_AGAIN;
+        }
+        name = getenv("FAULT_DNS_ADDRESS");
+    }
+    __typeof__(getaddrinfo) *resolve = dlsym(RTLD_NEXT, "getaddrinfo");
+    return resolve(name, service, hints, found);
 }
 
 int connect(int socket, const struct sockaddr *to, socklen_t length) {

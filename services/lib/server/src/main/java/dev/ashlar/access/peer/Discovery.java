@@ -1,5 +1,8 @@
-package dev.ashlar.coordinator.bootstrap;
+package dev.ashlar.access.peer;
 
+import dev.ashlar.common.dns.Names;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,31 +27,41 @@ import dev.ashlar.common.Limits;
  * resolved each time. Vert.x' DNS client is used since it works in a native image. It ignores search domains, so this
  * class tries those of {@code /etc/resolv.conf}. It also takes no answer above 512 bytes, which cuts off the last of five
  * records in a namespace with a long name. So the names of the other pods are derived from those that it has got.
+ *
+ * <p>When a lookup fails, or takes longer than {@link Names#PATIENCE_MS}, the last result is used. Thread-safe.
  */
 public final class Discovery {
     private static final String SRV = "srv:";
     private static final long DNS_TIMEOUT_MS = 2_000;
-    private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+    private static final long LOOKUP_TIMEOUT_S = 30;
+private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
     /** URL of a pod of a StatefulSet: what stands before and behind its ordinal. */
     private static final Pattern POD = Pattern.compile("(http://[^.]+-)\\d+(\\..+)");
 
     private final Vertx vertx;
-    private final List<String> fixed;
+    private final DnsClientOptions nameServer;
     private final String srvName;
     private final int expect;
     private DnsClient dns;
+private CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
+private volatile List<String> known;
 
     /**
      * Creates the discovery without any DNS query.
      *
      * @param setting base URLs separated by commas, or {@code srv:} and a DNS name
-     * @param expect number of the coordinators
+     * @param expect number of the coordinators; 0 when it is unknown
      */
     public Discovery(Vertx vertx, String setting, int expect) {
-        this.expect = expect;
+        this(vertx, setting, expect, new DnsClientOptions());
+}
+
+Discovery(Vertx vertx, String setting, int expect, DnsClientOptions nameServer) {
+this.nameServer = nameServer.setQueryTimeout(DNS_TIMEOUT_MS);
+this.expect = expect;
         this.vertx = vertx;
         this.srvName = setting.startsWith(SRV) ? setting.substring(SRV.length()).strip() : "";
-        this.fixed = srvName.isEmpty()
+        this.known = srvName.isEmpty()
                 ? Arrays.stream(setting.split(",", -1))
                         .map(url -> url.strip().replaceFirst("/$", ""))
                         .distinct()
@@ -57,10 +70,24 @@ public final class Discovery {
                 : List.of();
     }
 
-    /** The sorted base URLs, {@code http://host:port}; empty while the DNS name does not resolve. Never fails. */
+    /** The sorted base URLs, {@code http://host:port}; empty until the DNS name has resolved once. Never fails. */
     public Future<List<String>> find() {
-        return srvName.isEmpty() ? Future.succeededFuture(fixed) : firstKnown(candidates(), 0);
-    }
+        if (srvName.isEmpty()) { return Future.succeededFuture(known); }
+CompletableFuture<Void> ended = known.isEmpty() ? lookUp() : lookUp().copy().completeOnTimeout(null, Names.PATIENCE_MS, TimeUnit.MILLISECONDS);
+return Future.fromCompletionStage(ended, vertx.getOrCreateContext()).transform(_ -> Future.succeededFuture(known));
+}
+
+/** The last result, without a lookup. */
+public List<String> known() { return known; }
+
+/** Starts a lookup unless one is running. */
+private synchronized CompletableFuture<Void> lookUp() {
+if (lookup.isDone()) {
+lookup = firstKnown(candidates(), 0).toCompletionStage().toCompletableFuture().thenAccept(found -> { if (!found.isEmpty()) { known = found; } })
+.orTimeout(LOOKUP_TIMEOUT_S, TimeUnit.SECONDS);
+}
+return lookup;
+}
 
     private Future<List<String>> firstKnown(List<String> names, int at) {
         if (at >= names.size()) {
@@ -75,7 +102,7 @@ public final class Discovery {
 
     private synchronized DnsClient client() {
         if (dns == null) {
-            dns = vertx.createDnsClient(new DnsClientOptions().setQueryTimeout(DNS_TIMEOUT_MS));
+            dns = vertx.createDnsClient(nameServer);
         }
         return dns;
     }

@@ -1,0 +1,14 @@
+package dev.ashlar.common.cluster;
+
+/**
+ * The HTTP header in which a request names the cluster that it is meant for. A member of that cluster repeats the id in its
+ * response. Releases before 0.5.0 neither send nor read the header.
+ */
+public final class ClusterHeader {
+    public static final String NAME = "Ashlar-Cluster";
+
+    /** Value in the refusal by another cluster, which does not reveal its id before it has checked a token. */
+    public static final String OTHER = "other";
+
+    private ClusterHeader() {}
+}
