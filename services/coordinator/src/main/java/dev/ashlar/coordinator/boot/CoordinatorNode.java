@@ -1,7 +1,5 @@
 package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.access.peer.Discovery;
-import dev.ashlar.access.peer.PeerRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -24,6 +22,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.peer.Discovery;
+import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
@@ -34,7 +34,6 @@ import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.StartRefusedException;
 import dev.ashlar.coordinator.bootstrap.Answer;
 import dev.ashlar.coordinator.bootstrap.Bootstrap;
-
 import dev.ashlar.coordinator.bootstrap.Formation;
 import dev.ashlar.coordinator.bootstrap.FormationFile;
 import dev.ashlar.coordinator.bootstrap.GroupMembers;
@@ -142,8 +141,9 @@ public class CoordinatorNode {
             directory.close();
             throw new StartRefusedException(e.getMessage());
         }
-        access.peers().memberOf(() -> content.formation().map(Formation::clusterId).orElse(""));
-marker = new RunMarker(directory.path(), version);
+        access.peers()
+                .memberOf(() -> content.formation().map(Formation::clusterId).orElse(""));
+        marker = new RunMarker(directory.path(), version);
         peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
         LOG.infof("coordinator %s, data in %s", self(), directory.path());
         var unused = loop.scheduleWithFixedDelay(this::runOnce, 0, TICK_MS, TimeUnit.MILLISECONDS);
@@ -419,7 +419,7 @@ marker = new RunMarker(directory.path(), version);
         if (askedMs == 0 || nowMs - askedMs >= (urgent ? ASK_URGENTLY_EVERY_MS : ASK_EVERY_MS)) {
             var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
             storeAddresses().forEach(access.peers()::prefetch);
-askedMs = nowMs;
+            askedMs = nowMs;
         }
     }
 

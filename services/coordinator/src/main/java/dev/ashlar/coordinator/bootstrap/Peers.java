@@ -1,6 +1,5 @@
 package dev.ashlar.coordinator.bootstrap;
 
-import dev.ashlar.access.peer.Discovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.peer.Discovery;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;

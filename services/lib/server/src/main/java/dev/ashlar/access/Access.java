@@ -1,15 +1,12 @@
 package dev.ashlar.access;
 
-import dev.ashlar.access.peer.PeerRules;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -19,7 +16,6 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.SocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +23,7 @@ import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Authenticator;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Rules;
+import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.access.tls.Certificates;
 import dev.ashlar.access.token.BadTokenFileException;
 import dev.ashlar.access.token.Token;
@@ -181,7 +178,9 @@ public final class Access implements AutoCloseable {
                 on ? Optional.of(this::tokens) : Optional.empty(),
                 certificates.isPresent(),
                 rules,
-                authenticator, origins, peers);
+                authenticator,
+                origins,
+                peers);
     }
 
     private TokenTable tokens() {

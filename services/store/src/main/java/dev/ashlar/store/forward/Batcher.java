@@ -252,7 +252,8 @@ final class Batcher<Q, R> {
 
     private Failure failure(String address, Forwarded forwarded) {
         return switch (forwarded) {
-            case Forwarded.NotSent(String reason) -> Failure.noLeader(shard, "the store at " + address + " cannot be reached (" + reason + ")");
+            case Forwarded.NotSent(String reason) ->
+                Failure.noLeader(shard, "the store at " + address + " cannot be reached (" + reason + ")");
             case Forwarded.Lost _ -> Failure.unknown("the leader of shard " + shard + " gave no response");
             case Forwarded.Answered response ->
                 hint(response).isPresent()

@@ -189,8 +189,10 @@ public class Forwarder {
     }
 
     private static Forwarded answered(HttpClientResponse response, Buffer body) {
-        if (Responses.isOfOtherCluster(response.headers())) { return new Forwarded.NotSent("another cluster has the address"); }
-int status = response.statusCode();
+        if (Responses.isOfOtherCluster(response.headers())) {
+            return new Forwarded.NotSent("another cluster has the address");
+        }
+        int status = response.statusCode();
         return Responses.isProxyError(status, response.headers(), body) || isForeignSuccess(response)
                 ? new Forwarded.Lost(Responses.describeProxy(status))
                 : new Forwarded.Answered(status, response.headers(), body);

@@ -27,8 +27,8 @@ public class LeaderClient {
     /** For a request that goes on when its client has gone. */
     public static final BooleanSupplier NEVER_CANCELLED = () -> false;
 
-    /** Number of batchers of an event loop from which the idle ones are dropped, such as those of deleted keyspaces. */
-    private static final int BATCHERS_KEPT = 1_024;
+    /** Interval at which an event loop drops its idle batchers, such as those of deleted keyspaces. */
+    static final long SWEEP_MS = 5_000;
 
     /** A batch waits for its slowest call, so keyspaces, reads and keep-alives each have batches of their own. */
     private record Destination(Protocol<?, ?> protocol, int shard, int keyspace, boolean readsOnly, boolean isUrgent) {}
@@ -119,8 +119,8 @@ public class LeaderClient {
                 : call.protocol().keyspace(call.pending().getFirst());
         Destination destination = new Destination(call.protocol(), call.shard(), keyspace, call.readsOnly(), isUrgent);
         Map<Destination, Batcher<?, ?>> ofLoop = batchers.get();
-        if (ofLoop.size() >= BATCHERS_KEPT && !ofLoop.containsKey(destination)) {
-            ofLoop.values().removeIf(Batcher::isIdle);
+        if (ofLoop.isEmpty()) {
+            scheduleSweep(ofLoop);
         }
         Batcher<Q, R> batcher = (Batcher<Q, R>) ofLoop.computeIfAbsent(
                 destination,
@@ -133,5 +133,19 @@ public class LeaderClient {
                         nanoClock,
                         messageSizes::record));
         batcher.add(call);
+    }
+
+    private void scheduleSweep(Map<Destination, Batcher<?, ?>> ofLoop) {
+        vertx.setTimer(SWEEP_MS, now -> {
+            ofLoop.values().removeIf(Batcher::isIdle);
+            if (!ofLoop.isEmpty()) {
+                scheduleSweep(ofLoop);
+            }
+        });
+    }
+
+    /** Number of batchers that this event loop holds. */
+    int batcherCount() {
+        return batchers.get().size();
     }
 }

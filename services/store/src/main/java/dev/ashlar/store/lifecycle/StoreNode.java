@@ -1,6 +1,5 @@
 package dev.ashlar.store.lifecycle;
 
-import dev.ashlar.access.peer.PeerRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.load.ConnectionGuard;
+import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.EventKinds;

@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.access.peer.Discovery;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -22,6 +21,7 @@ import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
+import dev.ashlar.access.peer.Discovery;
 import dev.ashlar.access.peer.Responses;
 
 /**
@@ -40,7 +40,7 @@ final class CoordinatorClient {
     private static final long CALL_TIMEOUT_MS = 3_000;
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final long DISCOVERY_TIMEOUT_MS = 10_000;
-private static final int TRIES_MAX = 16;
+    private static final int TRIES_MAX = 16;
     private static final int CONFLICT = 409;
     private static final int SERVER_ERRORS = 500;
     private static final int UNAVAILABLE = 503;
@@ -52,16 +52,22 @@ private static final int TRIES_MAX = 16;
 
         private final boolean refused;
         private final boolean unavailable;
-        private final boolean unanimous; private final boolean otherCluster;
+        private final boolean unanimous;
+        private final boolean otherCluster;
 
-        UnreachableException(String message, boolean refused, boolean unavailable, boolean unanimous, boolean otherCluster) {
+        UnreachableException(
+                String message, boolean refused, boolean unavailable, boolean unanimous, boolean otherCluster) {
             super(message, null, false, false);
             this.refused = refused;
             this.unavailable = unavailable;
-            this.unanimous = unanimous; this.otherCluster = otherCluster; }
+            this.unanimous = unanimous;
+            this.otherCluster = otherCluster;
+        }
 
-/** Whether every coordinator belongs to another cluster. A single one may merely have got the address of a former pod. */
-boolean isOtherCluster() { return otherCluster; }
+        /** Whether every coordinator belongs to another cluster. A single one may merely have got the address of a former pod. */
+        boolean isOtherCluster() {
+            return otherCluster;
+        }
 
         /**
          * Whether every coordinator was silent or answered with a server error, such as 503 without a leader. A retry
@@ -124,7 +130,8 @@ boolean isOtherCluster() { return otherCluster; }
         List<String> refusals = new ArrayList<>();
         boolean refused = false;
         boolean unavailable = true;
-        boolean unanimous = true; int ofOtherCluster = 0;
+        boolean unanimous = true;
+        int ofOtherCluster = 0;
         while (tried.size() < TRIES_MAX) {
             if (queue.isEmpty() && !resolved) {
                 resolved = true;
@@ -150,7 +157,7 @@ boolean isOtherCluster() { return otherCluster; }
                 unavailable &= reply.status() >= SERVER_ERRORS;
                 uncertain |= reply.status() >= SERVER_ERRORS && reply.status() != UNAVAILABLE;
                 ofOtherCluster += reply.isOfOtherCluster() ? 1 : 0;
-refusals.add(base + describe(reply));
+                refusals.add(base + describe(reply));
                 if (!reply.leader().isEmpty()) {
                     queue.addFirst(reply.leader());
                 }
@@ -169,15 +176,28 @@ refusals.add(base + describe(reply));
                 refusals.isEmpty() ? "no coordinator was found" : String.join("; ", refusals),
                 refused,
                 unavailable,
-                refused && unanimous, ofOtherCluster > 0 && ofOtherCluster == tried.size()); }
+                refused && unanimous,
+                ofOtherCluster > 0 && ofOtherCluster == tried.size());
+    }
 
-/** The {@code host:port} of the coordinators that a search would try. */
-List<String> addresses() { return addresses.known().stream().map(url -> url.replaceFirst("^https?://", "")).toList(); }
+    /** The {@code host:port} of the coordinators that a search would try. */
+    List<String> addresses() {
+        return addresses.known().stream()
+                .map(url -> url.replaceFirst("^https?://", ""))
+                .toList();
+    }
 
-private List<String> discover() throws InterruptedException {
-try { return addresses.find().toCompletionStage().toCompletableFuture().get(DISCOVERY_TIMEOUT_MS, TimeUnit.MILLISECONDS); }
-catch (ExecutionException | TimeoutException failed) { return addresses.known(); }
-}
+    private List<String> discover() throws InterruptedException {
+        try {
+            return addresses
+                    .find()
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get(DISCOVERY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException failed) {
+            return addresses.known();
+        }
+    }
 
     private Reply call(String url, Buffer body) throws ExecutionException, TimeoutException, InterruptedException {
         RequestOptions options = new RequestOptions()
@@ -196,12 +216,21 @@ catch (ExecutionException | TimeoutException failed) { return addresses.known();
 
     private static Reply reply(HttpAnswer answer) {
         String leader = answer.headers().get("Ashlar-Leader");
-        return new Reply(answer.status(), leader == null ? "" : leader.replaceFirst("/$", ""), answer.body(), Responses.isOfOtherCluster(answer.headers()));
+        return new Reply(
+                answer.status(),
+                leader == null ? "" : leader.replaceFirst("/$", ""),
+                answer.body(),
+                Responses.isOfOtherCluster(answer.headers()));
     }
 
     private String describe(Reply reply) throws java.io.IOException {
-if (reply.isOfOtherCluster()) { return " belongs to another cluster"; }
-return reply.status() == CONFLICT ? " refuses: " + json.readTree(reply.body().getBytes()).path("detail").asText() : " responded with " + reply.status();
+        if (reply.isOfOtherCluster()) {
+            return " belongs to another cluster";
+        }
+        return reply.status() == CONFLICT
+                ? " refuses: "
+                        + json.readTree(reply.body().getBytes()).path("detail").asText()
+                : " responded with " + reply.status();
     }
 
     private Buffer encode(Object request) {

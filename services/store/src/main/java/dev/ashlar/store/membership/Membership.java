@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.access.peer.Discovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import io.vertx.core.Vertx;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.peer.Discovery;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.RegisterRequest;
@@ -72,13 +72,15 @@ public class Membership {
             IntConsumer format)
             throws IOException {
         map.load(new MapFile(disk, json));
-access.peers().memberOf(() -> map.state().clusterId());
+        access.peers().memberOf(() -> map.state().clusterId());
         LastStart lastStart = new LastStart(disk.path(), mark(disk));
         identity = as;
         coordinators = new Discovery(vertx, whereCoordinatorsAre, 0);
         CoordinatorClient client = client();
         agent = new MembershipAgent(
-                as, client, access.peers(),
+                as,
+                client,
+                access.peers(),
                 map,
                 replicas,
                 lastStart,

@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.access.peer.PeerRules;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.jboss.logging.Logger;
 
+import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.common.cluster.HeartbeatRequest;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.OrderResult;
@@ -74,7 +74,8 @@ final class MembershipAgent implements AutoCloseable {
     }
 
     private final RegisterRequest identity;
-    private final CoordinatorClient coordinators; private final PeerRules peers;
+    private final CoordinatorClient coordinators;
+    private final PeerRules peers;
     private final ClusterMap map;
     private final Replicas replicas;
     private final OrderRunner orders;
@@ -94,14 +95,17 @@ final class MembershipAgent implements AutoCloseable {
 
     MembershipAgent(
             RegisterRequest identity,
-            CoordinatorClient coordinators, PeerRules peers, ClusterMap map,
+            CoordinatorClient coordinators,
+            PeerRules peers,
+            ClusterMap map,
             Replicas replicas,
             LastStart lastStart,
             OutdatedReplicas outdated,
             long aloneAfterMs,
             Owner owner) {
         this.identity = identity;
-        this.coordinators = coordinators; this.peers = peers;
+        this.coordinators = coordinators;
+        this.peers = peers;
         this.map = map;
         this.replicas = replicas;
         this.lastStart = lastStart;
@@ -223,8 +227,10 @@ final class MembershipAgent implements AutoCloseable {
                         coordinators.last(), response.clusterId(), response.incarnation(), response.shards());
                 return Optional.of(response);
             } catch (CoordinatorClient.UnreachableException e) {
-                if (e.isOtherCluster()) { throw otherCluster(e.getMessage()); }
-if (!e.getMessage().equals(lastProblem)) {
+                if (e.isOtherCluster()) {
+                    throw otherCluster(e.getMessage());
+                }
+                if (!e.getMessage().equals(lastProblem)) {
                     lastProblem = e.getMessage();
                     LOG.infof("registration failed, retrying: %s", lastProblem);
                 }
@@ -287,7 +293,7 @@ if (!e.getMessage().equals(lastProblem)) {
         MapState known = map.state();
         if (!known.clusterId().isEmpty() && !known.clusterId().equals(response.clusterId())) {
             // Only a coordinator before 0.5.0 registers a store that names another cluster.
-throw otherCluster(coordinators.last() + " belongs to cluster " + response.clusterId());
+            throw otherCluster(coordinators.last() + " belongs to cluster " + response.clusterId());
         }
         if (known.shards() != 0 && known.shards() != response.shards()) {
             throw new IOException("this disk belongs to a cluster of " + known.shards()
@@ -297,19 +303,19 @@ throw otherCluster(coordinators.last() + " belongs to cluster " + response.clust
     }
 
     private IOException otherCluster(String found) {
-return new IOException("this disk belongs to cluster " + map.state().clusterId() + ", but " + found
-+ ". Keep this data: either ASHLAR_COORDINATORS names another cluster, or the coordinators have lost"
-+ " their disks and formed a new one. docs/operations/quorum-loss.md says what to do");
-}
+        return new IOException("this disk belongs to cluster " + map.state().clusterId() + ", but " + found
+                + ". Keep this data: either ASHLAR_COORDINATORS names another cluster, or the coordinators have lost"
+                + " their disks and formed a new one. docs/operations/quorum-loss.md says what to do");
+    }
 
-/** Resolves the peers that this store may have to call after the next election. */
-private void prefetchPeers() {
-map.state().stores().forEach(store -> peers.prefetch(store.httpAddress()));
-map.coordinators().forEach(coordinator -> peers.prefetch(coordinator.httpAddress()));
-coordinators.addresses().forEach(peers::prefetch);
-}
+    /** Resolves the peers that this store may have to call after the next election. */
+    private void prefetchPeers() {
+        map.state().stores().forEach(store -> peers.prefetch(store.httpAddress()));
+        map.coordinators().forEach(coordinator -> peers.prefetch(coordinator.httpAddress()));
+        coordinators.addresses().forEach(peers::prefetch);
+    }
 
-private void heartbeats(RegisterResponse registered) throws InterruptedException, IOException {
+    private void heartbeats(RegisterResponse registered) throws InterruptedException, IOException {
         long intervalMs = Math.clamp(registered.heartbeatMs(), 100, 10_000);
         long firstNanos = System.nanoTime();
         while (!closed) {
@@ -325,7 +331,7 @@ private void heartbeats(RegisterResponse registered) throws InterruptedException
                 registration = new Registration(true, false, false, registered.incarnation(), "", e.getMessage());
             }
             prefetchPeers();
-boolean hurry = starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS;
+            boolean hurry = starting && System.nanoTime() - firstNanos < STARTING_BEATS_FOR_NANOS;
             var unused = beatNow.tryAcquire(
                     hurry ? Math.min(intervalMs, STARTING_BEAT_MS) : intervalMs, TimeUnit.MILLISECONDS);
         }

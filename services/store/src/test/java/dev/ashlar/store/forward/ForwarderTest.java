@@ -1,6 +1,5 @@
 package dev.ashlar.store.forward;
 
-import dev.ashlar.common.cluster.ClusterHeader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.memory.Budget;
@@ -196,13 +196,17 @@ class ForwarderTest {
     }
 
     @Test
-void aRequestThatAnotherClusterRefusesMayBeSentAgain() throws Exception {
-int port = serve(request -> request.response().setStatusCode(503).putHeader(ClusterHeader.NAME, ClusterHeader.OTHER).end());
+    void aRequestThatAnotherClusterRefusesMayBeSentAgain() throws Exception {
+        int port = serve(request -> request.response()
+                .setStatusCode(503)
+                .putHeader(ClusterHeader.NAME, ClusterHeader.OTHER)
+                .end());
 
-assertThat(sendMessage(port, () -> false).get(SECONDS_MAX, TimeUnit.SECONDS)).isInstanceOf(Forwarded.NotSent.class);
-}
+        assertThat(sendMessage(port, () -> false).get(SECONDS_MAX, TimeUnit.SECONDS))
+                .isInstanceOf(Forwarded.NotSent.class);
+    }
 
-private int proxy(int status) throws Exception {
+    private int proxy(int status) throws Exception {
         return serve(request -> request.response()
                 .setStatusCode(status)
                 .putHeader("Content-Type", "text/plain")

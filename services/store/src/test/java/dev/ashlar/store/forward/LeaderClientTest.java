@@ -137,6 +137,20 @@ class LeaderClientTest {
     }
 
     @Test
+    void anIdleKeyspaceKeepsNoBatcher() {
+        store.send("put@1");
+        store.send("put@2");
+
+        sent.getFirst().succeed();
+        store.pass(LeaderClient.SWEEP_MS);
+        assertThat(store.client.batcherCount()).isOne();
+
+        sent.getLast().succeed();
+        store.pass(LeaderClient.SWEEP_MS);
+        assertThat(store.client.batcherCount()).isZero();
+    }
+
+    @Test
     void aFullBatchLeavesAtOnce() {
         fillWindow();
 

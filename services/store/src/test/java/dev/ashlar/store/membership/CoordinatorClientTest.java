@@ -1,23 +1,23 @@
 package dev.ashlar.store.membership;
 
-import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.Handler;
-import dev.ashlar.access.peer.Discovery;
-import dev.ashlar.common.cluster.ClusterHeader;
-import org.junit.jupiter.params.provider.ValueSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.peer.Discovery;
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
@@ -74,33 +74,52 @@ class CoordinatorClientTest {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {true, false})
-void oneCoordinatorOfAnotherClusterIsMerelyUnavailable(boolean areAllForeign) throws Exception {
-Handler<HttpServerRequest> foreign = request -> request.response().setStatusCode(503).putHeader(ClusterHeader.NAME, ClusterHeader.OTHER).end();
-CoordinatorClient client = client(serve(foreign) + "," + serve(areAllForeign ? foreign : respond(503, "NO_LEADER")));
+    @ValueSource(booleans = {true, false})
+    void oneCoordinatorOfAnotherClusterIsMerelyUnavailable(boolean areAllForeign) throws Exception {
+        Handler<HttpServerRequest> foreign = request -> request.response()
+                .setStatusCode(503)
+                .putHeader(ClusterHeader.NAME, ClusterHeader.OTHER)
+                .end();
+        CoordinatorClient client =
+                client(serve(foreign) + "," + serve(areAllForeign ? foreign : respond(503, "NO_LEADER")));
 
-assertThatThrownBy(() -> client.post("/", Map.of(), Map.class)).hasMessageContaining("belongs to another cluster")
-.isInstanceOfSatisfying(CoordinatorClient.UnreachableException.class, failed -> {
-assertThat(failed.isOtherCluster()).isEqualTo(areAllForeign);
-assertThat(failed.isUnavailable()).isTrue();
-assertThat(failed.isUnanimous()).isFalse();
-});
-assertThat(client.isUncertain()).isFalse();
-}
+        assertThatThrownBy(() -> client.post("/", Map.of(), Map.class))
+                .hasMessageContaining("belongs to another cluster")
+                .isInstanceOfSatisfying(CoordinatorClient.UnreachableException.class, failed -> {
+                    assertThat(failed.isOtherCluster()).isEqualTo(areAllForeign);
+                    assertThat(failed.isUnavailable()).isTrue();
+                    assertThat(failed.isUnanimous()).isFalse();
+                });
+        assertThat(client.isUncertain()).isFalse();
+    }
 
-/** @param body the name of an {@link ErrorCode} for a problem, or else the body itself */
-private static Handler<HttpServerRequest> respond(int status, String body) {
-return body.matches("[A-Z_]+") ? request -> ProblemAnswer.send(request, new ApiException(ErrorCode.valueOf(body), "refused"))
-: request -> request.response().setStatusCode(status).end(body);
-}
+    /** @param body the name of an {@link ErrorCode} for a problem, or else the body itself */
+    private static Handler<HttpServerRequest> respond(int status, String body) {
+        return body.matches("[A-Z_]+")
+                ? request -> ProblemAnswer.send(request, new ApiException(ErrorCode.valueOf(body), "refused"))
+                : request -> request.response().setStatusCode(status).end(body);
+    }
 
-private String serve(Handler<HttpServerRequest> handler) throws Exception {
-return "http://127.0.0.1:" + vertx.createHttpServer().requestHandler(handler).listen(0, "127.0.0.1").toCompletionStage().toCompletableFuture().get(30, TimeUnit.SECONDS).actualPort();
-}
+    private String serve(Handler<HttpServerRequest> handler) throws Exception {
+        return "http://127.0.0.1:"
+                + vertx.createHttpServer()
+                        .requestHandler(handler)
+                        .listen(0, "127.0.0.1")
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .get(30, TimeUnit.SECONDS)
+                        .actualPort();
+    }
 
-private CoordinatorClient client(int status, String body) throws Exception { return client(serve(respond(status, body))); }
+    private CoordinatorClient client(int status, String body) throws Exception {
+        return client(serve(respond(status, body)));
+    }
 
-private CoordinatorClient client(String urls) {
-return new CoordinatorClient(vertx, new Discovery(vertx, urls, 0), new ObjectMapper(), Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1"));
+    private CoordinatorClient client(String urls) {
+        return new CoordinatorClient(
+                vertx,
+                new Discovery(vertx, urls, 0),
+                new ObjectMapper(),
+                Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1"));
     }
 }

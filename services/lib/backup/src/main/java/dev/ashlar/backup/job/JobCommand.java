@@ -1,11 +1,12 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.common.dns.NameCache;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+
+import dev.ashlar.common.dns.NameCache;
 
 /**
  * Entry point of the Jobs and the archiver: {@code backup DIRECTORY}, {@code restore PATH} and {@code archive}. Wrong
@@ -31,7 +32,7 @@ public final class JobCommand {
             return EXIT_USAGE;
         }
         NameCache.keepLastAddresses();
-quietLogs();
+        quietLogs();
         return switch (args[0]) {
             case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
             case RESTORE -> RestoreJob.run(Path.of(args[1]), environment);

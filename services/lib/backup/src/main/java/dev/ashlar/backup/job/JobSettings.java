@@ -1,9 +1,5 @@
 package dev.ashlar.backup.job;
 
-import dev.ashlar.common.cluster.ClusterHeader;
-import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.Call;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -11,14 +7,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.backup.archiver.ArchiverSettings;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.backup.s3.S3Location;
 import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Tls;
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.Durations;
 
@@ -38,26 +38,33 @@ record JobSettings(Map<String, String> environment) {
     }
 
     /**
- * A client for a Job of several requests, which must all reach the same cluster. The id is that of the running cluster, and never
- * that of a backup. A Job that starts again learns it again.
- */
-ApiClient storesOfOneCluster() throws IOException, InterruptedException {
-ApiClient stores = stores();
-try { stores.addHeader(ClusterHeader.NAME, awaitClusterId(stores)); return stores; }
-catch (IOException | InterruptedException | RuntimeException failed) { stores.close(); throw failed; }
-}
+     * A client for a Job of several requests, which must all reach the same cluster. The id is that of the running cluster, and never
+     * that of a backup. A Job that starts again learns it again.
+     */
+    ApiClient storesOfOneCluster() throws IOException, InterruptedException {
+        ApiClient stores = stores();
+        try {
+            stores.addHeader(ClusterHeader.NAME, awaitClusterId(stores));
+            return stores;
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            stores.close();
+            throw failed;
+        }
+    }
 
-private String awaitClusterId(ApiClient stores) throws IOException, InterruptedException {
-long deadlineNanos = System.nanoTime() + timeout().toNanos();
-do {
-JsonValue view = JsonValue.parse(stores.ask(Call.get("/v1/cluster")).body());
-if (view.path("shards").size() > 0) { return view.path("cluster_id").asText(); }
-TimeUnit.SECONDS.sleep(1);
-} while (System.nanoTime() - deadlineNanos < 0);
-throw new IOException("the cluster has no shards yet. Nothing was changed");
-}
+    private String awaitClusterId(ApiClient stores) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout().toNanos();
+        do {
+            JsonValue view = JsonValue.parse(stores.ask(Call.get("/v1/cluster")).body());
+            if (view.path("shards").size() > 0) {
+                return view.path("cluster_id").asText();
+            }
+            TimeUnit.SECONDS.sleep(1);
+        } while (System.nanoTime() - deadlineNanos < 0);
+        throw new IOException("the cluster has no shards yet. Nothing was changed");
+    }
 
-/** Without the variable a restore writes no temporary file: a pod is evicted when a volume exceeds its limit. */
+    /** Without the variable a restore writes no temporary file: a pod is evicted when a volume exceeds its limit. */
     Optional<Path> sortDirectory() {
         return text("ASHLAR_SORT_DIR").map(Path::of);
     }

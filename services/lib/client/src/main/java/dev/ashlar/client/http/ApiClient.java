@@ -1,15 +1,14 @@
 package dev.ashlar.client.http;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.HashMap;
-import java.util.Map;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 import dev.ashlar.client.error.AshlarException;
@@ -26,7 +25,7 @@ public final class ApiClient implements AutoCloseable {
 
     private final CountDownLatch closed = new CountDownLatch(1);
 
- private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
+    private final Map<String, String> commonHeaders = new ConcurrentHashMap<>();
 
     private ApiClient(Connection connection, boolean patient, Transport transport) {
         this.connection = connection;
@@ -60,16 +59,20 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /** Sends a header with all further calls. */
-public void addHeader(String name, String value) { commonHeaders.put(name, value); }
+    public void addHeader(String name, String value) {
+        commonHeaders.put(name, value);
+    }
 
-private Call withCommonHeaders(Call call) {
-if (commonHeaders.isEmpty()) { return call; }
-Map<String, String> headers = new HashMap<>(call.headers());
-headers.putAll(commonHeaders);
-return new Call(call.method(), call.path(), headers, call.body());
-}
+    private Call withCommonHeaders(Call call) {
+        if (commonHeaders.isEmpty()) {
+            return call;
+        }
+        Map<String, String> headers = new HashMap<>(call.headers());
+        headers.putAll(commonHeaders);
+        return new Call(call.method(), call.path(), headers, call.body());
+    }
 
-/** The answer, or an {@link AshlarException} that says what went wrong when it is not a success. */
+    /** The answer, or an {@link AshlarException} that says what went wrong when it is not a success. */
     public Answer ask(Call call) throws InterruptedException {
         return ask(call, Route.inOrder(connection.endpoints()));
     }
@@ -96,7 +99,9 @@ return new Call(call.method(), call.path(), headers, call.body());
     /** The same for a write of one key, which may share a request with those of other threads. */
     public Answer sendGathered(Call call, Route route) throws InterruptedException {
         // A shared request has no headers of its calls.
-return commonHeaders.isEmpty() ? new Attempts(gathered, connection, patient, closed, call, route).run() : send(call, route);
+        return commonHeaders.isEmpty()
+                ? new Attempts(gathered, connection, patient, closed, call, route).run()
+                : send(call, route);
     }
 
     /** Sends it once, to one server. */
@@ -111,7 +116,8 @@ return commonHeaders.isEmpty() ? new Attempts(gathered, connection, patient, clo
      */
     public HttpResponse<InputStream> open(URI endpoint, Call call, Duration timeout)
             throws IOException, InterruptedException {
-        return (transport instanceof Transport.Pooled own ? own : pooled(connection)).open(endpoint, withCommonHeaders(call), timeout);
+        return (transport instanceof Transport.Pooled own ? own : pooled(connection))
+                .open(endpoint, withCommonHeaders(call), timeout);
     }
 
     /**

@@ -1,9 +1,9 @@
 package dev.ashlar.common.dns;
 
-import java.util.OptionalLong;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -57,7 +57,7 @@ public final class Names {
     private final LongSupplier nanos;
     private final Map<String, Found> known = new ConcurrentHashMap<>();
     private final Map<String, Running> running = new ConcurrentHashMap<>();
- private final Map<String, Long> prefetchedNanos = new ConcurrentHashMap<>();
+    private final Map<String, Long> prefetchedNanos = new ConcurrentHashMap<>();
 
     /** A blocking resolver. */
     @FunctionalInterface
@@ -142,7 +142,10 @@ public final class Names {
             long remainingNanos = TimeUnit.MILLISECONDS.toNanos(PATIENCE_MS) - (now - asked.sinceNanos());
             return remainingNanos <= 0
                     ? CompletableFuture.completedFuture(last.asFallback(now))
-                    : asked.answer().copy().orTimeout(remainingNanos, TimeUnit.NANOSECONDS).exceptionally(failed -> last.asFallback(now));
+                    : asked.answer()
+                            .copy()
+                            .orTimeout(remainingNanos, TimeUnit.NANOSECONDS)
+                            .exceptionally(failed -> last.asFallback(now));
         }
         return asked.answer()
                 .copy()
@@ -199,8 +202,11 @@ public final class Names {
                 running.remove(name);
                 mine.answer().complete(address);
             } catch (UnknownHostException | RuntimeException e) {
-Found last = known.get(name);
-if (last != null) { last.hasLookupFailed = true; last.checkedNanos = nanos.getAsLong(); }
+                Found last = known.get(name);
+                if (last != null) {
+                    last.hasLookupFailed = true;
+                    last.checkedNanos = nanos.getAsLong();
+                }
                 running.remove(name);
                 mine.answer().completeExceptionally(e);
             }

@@ -1,15 +1,15 @@
 package dev.ashlar.common.dns;
 
-import org.junit.jupiter.api.io.TempDir;
-import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.Security;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,28 +31,35 @@ class NameCacheTest {
         }
     }
 
-/** The JDK reads its settings once, so this needs a new process. */
-@Test
-void aJobKeepsTheLastAddressOfANameThatNoLongerResolves(@TempDir Path directory) throws Exception {
-Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.7 store.test\n");
+    /** The JDK reads its settings once, so this needs a new process. */
+    @Test
+    void aJobKeepsTheLastAddressOfANameThatNoLongerResolves(@TempDir Path directory) throws Exception {
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.7 store.test\n");
 
-Process job = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Djdk.net.hosts.file=" + hosts,
-"-cp", System.getProperty("java.class.path"), Job.class.getName()).redirectErrorStream(true).start();
+        Process job = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Djdk.net.hosts.file=" + hosts,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Job.class.getName())
+                .redirectErrorStream(true)
+                .start();
 
-assertThat(new String(job.getInputStream().readAllBytes(), StandardCharsets.UTF_8)).contains("kept 127.0.0.7");
-}
+        assertThat(new String(job.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("kept 127.0.0.7");
+    }
 
-static final class Job {
-private Job() {}
+    static final class Job {
+        private Job() {}
 
-public static void main(String[] args) throws Exception {
-NameCache.shorten();
-NameCache.keepLastAddresses();
-var unused = InetAddress.getAllByName("store.test");
-Files.writeString(Path.of(System.getProperty("jdk.net.hosts.file")), "");
-// The JDK's cache has no clock that a test could advance.
-Thread.sleep(NameCache.FOUND_SECONDS * 1_000L + 100);
-System.out.println("kept " + InetAddress.getAllByName("store.test")[0].getHostAddress());
-}
-}
+        public static void main(String[] args) throws Exception {
+            NameCache.shorten();
+            NameCache.keepLastAddresses();
+            var unused = InetAddress.getAllByName("store.test");
+            Files.writeString(Path.of(System.getProperty("jdk.net.hosts.file")), "");
+            // The JDK's cache has no clock that a test could advance.
+            Thread.sleep(NameCache.FOUND_SECONDS * 1_000L + 100);
+            System.out.println("kept " + InetAddress.getAllByName("store.test")[0].getHostAddress());
+        }
+    }
 }

@@ -97,62 +97,62 @@ class NamesTest {
     }
 
     /** Regression: followers refused all writes while the name server responded with errors. */
-@Test
-void aFailedLookupKeepsTheLastAddressWhileItIsConfirmed() {
-known();
-answer = "";
-pass(10 * Names.KEPT_SECONDS);
+    @Test
+    void aFailedLookupKeepsTheLastAddressWhileItIsConfirmed() {
+        known();
+        answer = "";
+        pass(10 * Names.KEPT_SECONDS);
 
-for (int i = 0; i < 3; i++) {
-InetAddress kept = resolve().join();
-assertThat(kept.getHostAddress()).isEqualTo("10.0.0.1");
-assertThat(names.address(NAME)).as("without another lookup").isCompletedWithValue(kept);
-names.confirm(NAME, kept);
-pass(Names.KEPT_SECONDS);
-}
+        for (int i = 0; i < 3; i++) {
+            InetAddress kept = resolve().join();
+            assertThat(kept.getHostAddress()).isEqualTo("10.0.0.1");
+            assertThat(names.address(NAME)).as("without another lookup").isCompletedWithValue(kept);
+            names.confirm(NAME, kept);
+            pass(Names.KEPT_SECONDS);
+        }
 
-answer = "10.0.0.2";
-assertThat(resolve().join().getHostAddress()).isEqualTo("10.0.0.2");
-}
+        answer = "10.0.0.2";
+        assertThat(resolve().join().getHostAddress()).isEqualTo("10.0.0.2");
+    }
 
-@Test
-void aFallbackAddressExpiresWithoutAConfirmation() {
-known();
-answer = "";
-pass(NameCache.FOUND_SECONDS);
-assertThat(resolve()).isCompleted();
+    @Test
+    void aFallbackAddressExpiresWithoutAConfirmation() {
+        known();
+        answer = "";
+        pass(NameCache.FOUND_SECONDS);
+        assertThat(resolve()).isCompleted();
 
-pass(Names.KEPT_SECONDS - 1);
-assertThat(resolve()).isCompleted();
-names.confirm(NAME, InetAddress.ofLiteral("10.0.0.9"));
-pass(1);
+        pass(Names.KEPT_SECONDS - 1);
+        assertThat(resolve()).isCompleted();
+        names.confirm(NAME, InetAddress.ofLiteral("10.0.0.9"));
+        pass(1);
 
-assertThat(resolve()).isCompletedExceptionally();
-}
+        assertThat(resolve()).isCompletedExceptionally();
+    }
 
-@Test
-void aPrefetchedNameHasAFallbackAtItsFirstUse() {
-names.prefetch(NAME);
-lookups.remove().run();
-names.prefetch(NAME);
-assertThat(lookups).isEmpty();
+    @Test
+    void aPrefetchedNameHasAFallbackAtItsFirstUse() {
+        names.prefetch(NAME);
+        lookups.remove().run();
+        names.prefetch(NAME);
+        assertThat(lookups).isEmpty();
 
-answer = "";
-pass(Names.PREFETCH_SECONDS);
-names.prefetch(NAME);
-lookups.remove().run();
-pass(Names.KEPT_SECONDS);
+        answer = "";
+        pass(Names.PREFETCH_SECONDS);
+        names.prefetch(NAME);
+        lookups.remove().run();
+        pass(Names.KEPT_SECONDS);
 
-assertThat(resolve().join().getHostAddress()).isEqualTo("10.0.0.1");
-}
+        assertThat(resolve().join().getHostAddress()).isEqualTo("10.0.0.1");
+    }
 
-private CompletableFuture<InetAddress> resolve() {
-CompletableFuture<InetAddress> address = names.address(NAME);
-lookups.remove().run();
-return address;
-}
+    private CompletableFuture<InetAddress> resolve() {
+        CompletableFuture<InetAddress> address = names.address(NAME);
+        lookups.remove().run();
+        return address;
+    }
 
-private void known() {
+    private void known() {
         CompletableFuture<InetAddress> first = names.address(NAME);
         lookups.remove().run();
         first.join();

@@ -41,8 +41,10 @@ final class Dialer {
                         local.names().address(address.get().host()),
                         local.vertx().getOrCreateContext())
                 .compose(found -> {
-promise.future().onSuccess(_ -> local.names().confirm(address.get().host(), found));
-return connect(found, address.get()); })
+                    promise.future()
+                            .onSuccess(_ -> local.names().confirm(address.get().host(), found));
+                    return connect(found, address.get());
+                })
                 .onComplete(connected -> {
                     if (connected.failed()) {
                         promise.fail(new IOException(

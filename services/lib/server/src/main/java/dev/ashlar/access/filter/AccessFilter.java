@@ -1,6 +1,5 @@
 package dev.ashlar.access.filter;
 
-import dev.ashlar.access.peer.PeerRules;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
@@ -15,6 +14,7 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.answer.CacheHeaders;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.peer.PeerRules;
 import dev.ashlar.access.token.Token;
 import dev.ashlar.access.token.TokenTable;
 import dev.ashlar.common.error.ApiException;
@@ -50,7 +50,8 @@ public final class AccessFilter {
     private final boolean peersShowCertificates;
     private final Rules rules;
     private final Authenticator authenticator;
-    private final Origins origins; private final PeerRules peers;
+    private final Origins origins;
+    private final PeerRules peers;
     private final LongAdder withoutToken = new LongAdder();
     private final LongAdder forbidden = new LongAdder();
 
@@ -66,12 +67,14 @@ public final class AccessFilter {
             boolean peersShowCertificates,
             Rules rules,
             Authenticator authenticator,
-            Origins origins, PeerRules peers) {
+            Origins origins,
+            PeerRules peers) {
         this.tokens = tokens;
         this.peersShowCertificates = peersShowCertificates;
         this.rules = rules;
         this.authenticator = authenticator;
-        this.origins = origins; this.peers = peers;
+        this.origins = origins;
+        this.peers = peers;
     }
 
     /**
@@ -170,7 +173,7 @@ public final class AccessFilter {
         CacheHeaders.set(request.response());
         try {
             peers.admit(request);
-oneHost(request);
+            oneHost(request);
             String path = path(routing);
             if (tokens.isPresent()) {
                 check(request, path, tokens.get().get());

@@ -1,14 +1,13 @@
 package dev.ashlar.access.peer;
 
-import dev.ashlar.common.dns.Names;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -21,6 +20,7 @@ import io.vertx.core.dns.DnsClientOptions;
 import io.vertx.core.dns.SrvRecord;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.dns.Names;
 
 /**
  * Discovery of the coordinators' addresses: a fixed list, or the SRV records of their headless Service, which are
@@ -34,7 +34,7 @@ public final class Discovery {
     private static final String SRV = "srv:";
     private static final long DNS_TIMEOUT_MS = 2_000;
     private static final long LOOKUP_TIMEOUT_S = 30;
-private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
+    private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
     /** URL of a pod of a StatefulSet: what stands before and behind its ordinal. */
     private static final Pattern POD = Pattern.compile("(http://[^.]+-)\\d+(\\..+)");
 
@@ -43,8 +43,8 @@ private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
     private final String srvName;
     private final int expect;
     private DnsClient dns;
-private CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
-private volatile List<String> known;
+    private CompletableFuture<Void> lookup = CompletableFuture.completedFuture(null);
+    private volatile List<String> known;
 
     /**
      * Creates the discovery without any DNS query.
@@ -54,11 +54,11 @@ private volatile List<String> known;
      */
     public Discovery(Vertx vertx, String setting, int expect) {
         this(vertx, setting, expect, new DnsClientOptions());
-}
+    }
 
-Discovery(Vertx vertx, String setting, int expect, DnsClientOptions nameServer) {
-this.nameServer = nameServer.setQueryTimeout(DNS_TIMEOUT_MS);
-this.expect = expect;
+    Discovery(Vertx vertx, String setting, int expect, DnsClientOptions nameServer) {
+        this.nameServer = nameServer.setQueryTimeout(DNS_TIMEOUT_MS);
+        this.expect = expect;
         this.vertx = vertx;
         this.srvName = setting.startsWith(SRV) ? setting.substring(SRV.length()).strip() : "";
         this.known = srvName.isEmpty()
@@ -72,22 +72,36 @@ this.expect = expect;
 
     /** The sorted base URLs, {@code http://host:port}; empty until the DNS name has resolved once. Never fails. */
     public Future<List<String>> find() {
-        if (srvName.isEmpty()) { return Future.succeededFuture(known); }
-CompletableFuture<Void> ended = known.isEmpty() ? lookUp() : lookUp().copy().completeOnTimeout(null, Names.PATIENCE_MS, TimeUnit.MILLISECONDS);
-return Future.fromCompletionStage(ended, vertx.getOrCreateContext()).transform(_ -> Future.succeededFuture(known));
-}
+        if (srvName.isEmpty()) {
+            return Future.succeededFuture(known);
+        }
+        CompletableFuture<Void> ended = known.isEmpty()
+                ? lookUp()
+                : lookUp().copy().completeOnTimeout(null, Names.PATIENCE_MS, TimeUnit.MILLISECONDS);
+        return Future.fromCompletionStage(ended, vertx.getOrCreateContext())
+                .transform(_ -> Future.succeededFuture(known));
+    }
 
-/** The last result, without a lookup. */
-public List<String> known() { return known; }
+    /** The last result, without a lookup. */
+    public List<String> known() {
+        return known;
+    }
 
-/** Starts a lookup unless one is running. */
-private synchronized CompletableFuture<Void> lookUp() {
-if (lookup.isDone()) {
-lookup = firstKnown(candidates(), 0).toCompletionStage().toCompletableFuture().thenAccept(found -> { if (!found.isEmpty()) { known = found; } })
-.orTimeout(LOOKUP_TIMEOUT_S, TimeUnit.SECONDS);
-}
-return lookup;
-}
+    /** Starts a lookup unless one is running. */
+    private synchronized CompletableFuture<Void> lookUp() {
+        if (lookup.isDone()) {
+            lookup = firstKnown(candidates(), 0)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .thenAccept(found -> {
+                        if (!found.isEmpty()) {
+                            known = found;
+                        }
+                    })
+                    .orTimeout(LOOKUP_TIMEOUT_S, TimeUnit.SECONDS);
+        }
+        return lookup;
+    }
 
     private Future<List<String>> firstKnown(List<String> names, int at) {
         if (at >= names.size()) {

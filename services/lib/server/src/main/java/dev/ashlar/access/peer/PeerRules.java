@@ -74,7 +74,9 @@ public final class PeerRules {
         }
         if (!own.equals(named)) {
             // Behind a Service, only a new connection can reach another pod.
-            request.response().putHeader(CLUSTER, ClusterHeader.OTHER).putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            request.response()
+                    .putHeader(CLUSTER, ClusterHeader.OTHER)
+                    .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
             throw new ApiException(
                     ErrorCode.NO_LEADER,
                     "the request has reached a process of another cluster. Nothing was changed. If this lasts, check the"
@@ -89,7 +91,8 @@ public final class PeerRules {
      *
      * @param then continues with the request as the client provides it, before any change of threads
      */
-    public <T> Future<T> open(HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
+    public <T> Future<T> open(
+            HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
         String own = clusterId.get();
         if (!own.isEmpty()) {
             request.putHeader(CLUSTER, own);
@@ -110,7 +113,8 @@ public final class PeerRules {
             Future<HttpClientRequest> opened = client.request(
                     request.setServer(SocketAddress.inetSocketAddress(request.getPort(), address.getHostAddress())));
             return names.isUnconfirmed(host)
-                    ? opened.onSuccess(open -> open.response().onSuccess(response -> checkFallback(host, address, response)))
+                    ? opened.onSuccess(
+                            open -> open.response().onSuccess(response -> checkFallback(host, address, response)))
                     : opened;
         } catch (IllegalStateException closed) {
             // This process stops: its clients may be closed before its last requests are answered.

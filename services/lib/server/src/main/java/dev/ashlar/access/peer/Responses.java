@@ -1,6 +1,5 @@
 package dev.ashlar.access.peer;
 
-import dev.ashlar.common.cluster.ClusterHeader;
 import java.util.Map;
 
 import io.vertx.core.MultiMap;
@@ -8,6 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.common.cluster.ClusterHeader;
 
 /**
  * Checks for whether a response comes from an Ashlar process. A proxy responds in the place of a process that dies during a

@@ -1,6 +1,5 @@
 package dev.ashlar.acceptance.cluster;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,15 +23,20 @@ import java.util.concurrent.locks.ReentrantLock;
 public final class Cable implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
-    private static final byte[] PROXY_ERROR = "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PROXY_ERROR =
+            "HTTP/1.1 503 Service Unavailable\r\nContent-Length: 0\r\nConnection: close\r\n\r\n"
+                    .getBytes(StandardCharsets.US_ASCII);
 
-private final String host; private final int httpPort;
+    private final String host;
+    private final int httpPort;
     private final Shaper shaper;
     private final List<ServerSocket> servers = new CopyOnWriteArrayList<>();
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition mended = lock.newCondition();
-    private boolean isCut; private volatile boolean replacesResponses; private volatile boolean isSidecar;
+    private boolean isCut;
+    private volatile boolean replacesResponses;
+    private volatile boolean isSidecar;
 
     /** Delays the bytes on a cable. */
     public interface Shaper {
@@ -44,7 +49,8 @@ private final String host; private final int httpPort;
         void pass(InetAddress dialer, boolean isInbound, int bytes) throws InterruptedException;
     }
 
-    private Cable(String host, int httpPort, Shaper shaper) { this.httpPort = httpPort;
+    private Cable(String host, int httpPort, Shaper shaper) {
+        this.httpPort = httpPort;
         this.shaper = shaper;
         this.host = host;
     }
@@ -61,7 +67,8 @@ private final String host; private final int httpPort;
 
     /** The same with further faults. */
     public static Cable to(int ordinal, Map<String, String> environment, Shaper shaper) {
-        Cable cable = new Cable("127.0.1." + (ordinal + 1), Integer.parseInt(environment.get("QUARKUS_HTTP_PORT")), shaper);
+        Cable cable =
+                new Cable("127.0.1." + (ordinal + 1), Integer.parseInt(environment.get("QUARKUS_HTTP_PORT")), shaper);
         for (String port : List.of("QUARKUS_HTTP_PORT", "ASHLAR_PEER_PORT")) {
             cable.serve(Integer.parseInt(environment.get(port)));
         }
@@ -102,21 +109,27 @@ private final String host; private final int httpPort;
             to.setTcpNoDelay(true);
             Thread.ofVirtual().start(() -> pump(to, from, false));
             pump(from, to, true);
-        } catch (IOException refused) { if (isSidecar && port == httpPort) { respondWithError(from); } close(from); } }
+        } catch (IOException refused) {
+            if (isSidecar && port == httpPort) {
+                respondWithError(from);
+            }
+            close(from);
+        }
+    }
 
-private static void respondWithError(Socket dialer) {
-try {
-InputStream request = dialer.getInputStream();
-if (request.read() >= 0) {
-dialer.getOutputStream().write(PROXY_ERROR);
-dialer.shutdownOutput();
-// Closing with unread bytes would reset the connection.
-request.transferTo(OutputStream.nullOutputStream());
-}
-} catch (IOException gone) {
-// The dialer no longer waits for a response.
-}
-}
+    private static void respondWithError(Socket dialer) {
+        try {
+            InputStream request = dialer.getInputStream();
+            if (request.read() >= 0) {
+                dialer.getOutputStream().write(PROXY_ERROR);
+                dialer.shutdownOutput();
+                // Closing with unread bytes would reset the connection.
+                request.transferTo(OutputStream.nullOutputStream());
+            }
+        } catch (IOException gone) {
+            // The dialer no longer waits for a response.
+        }
+    }
 
     private void pump(Socket from, Socket to, boolean isInbound) {
         InetAddress dialer = (isInbound ? from : to).getInetAddress();
@@ -127,8 +140,11 @@ request.transferTo(OutputStream.nullOutputStream());
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 passWhenWhole();
                 shaper.pass(dialer, isInbound, read);
-                if (replacesResponses && !isInbound && from.getPort() == httpPort) { out.write(PROXY_ERROR); return; }
-out.write(buffer, 0, read);
+                if (replacesResponses && !isInbound && from.getPort() == httpPort) {
+                    out.write(PROXY_ERROR);
+                    return;
+                }
+                out.write(buffer, 0, read);
             }
         } catch (IOException ended) {
             // Either side has closed the connection, which ends it for both.
@@ -157,12 +173,15 @@ out.write(buffer, 0, read);
     }
 
     /**
- * Sets whether each HTTP response is replaced by a bare 503, as a sidecar sends when its process dies after executing a request. From
- * the first call on, the cable also responds with 503 whenever the process is down.
- */
-public void replaceResponses(boolean replaces) { isSidecar = true; replacesResponses = replaces; }
+     * Sets whether each HTTP response is replaced by a bare 503, as a sidecar sends when its process dies after executing a request. From
+     * the first call on, the cable also responds with 503 whenever the process is down.
+     */
+    public void replaceResponses(boolean replaces) {
+        isSidecar = true;
+        replacesResponses = replaces;
+    }
 
-/** Ends the cut. What has waited arrives now. */
+    /** Ends the cut. What has waited arrives now. */
     public void mend() {
         set(false);
     }

@@ -16,9 +16,11 @@ record Cell(Fault fault, Target target, boolean stops) {
     }
 
     /** Failing DNS hits all processes, so its target only selects the member that stops. */
-boolean repeatsAnother() { return fault == Fault.FAILING_DNS && !stops && target != Target.FOLLOWER; }
+    boolean repeatsAnother() {
+        return fault == Fault.FAILING_DNS && !stops && target != Target.FOLLOWER;
+    }
 
-/** Such as {@code slow-disk/leader/alone}. */
+    /** Such as {@code slow-disk/leader/alone}. */
     String name() {
         return (fault + "/" + target + (stops ? "/stop" : "/alone"))
                 .toLowerCase(Locale.ROOT)
@@ -36,7 +38,7 @@ boolean repeatsAnother() { return fault == Fault.FAILING_DNS && !stops && target
             case HANGING_DISK -> Optional.of("disk_slow");
             case FULL_DISK -> Optional.of("disk_full");
             case FAILING_DNS -> Optional.empty();
-case IO_ERROR, DEAD_BEHIND_PROXY -> Optional.of(unreachable + "|down|silent|suspect");
+            case IO_ERROR, DEAD_BEHIND_PROXY -> Optional.of(unreachable + "|down|silent|suspect");
             case SLOW_LINK ->
                 switch (target) {
                     case LEADER -> Optional.of("link_slow");
@@ -65,6 +67,8 @@ case IO_ERROR, DEAD_BEHIND_PROXY -> Optional.of(unreachable + "|down|silent|susp
     }
 
     boolean victimExits() {
-        return fault == Fault.IO_ERROR || fault == Fault.DEAD_BEHIND_PROXY || (fault == Fault.DAMAGED_BLOCK && target == Target.COORDINATOR);
+        return fault == Fault.IO_ERROR
+                || fault == Fault.DEAD_BEHIND_PROXY
+                || (fault == Fault.DAMAGED_BLOCK && target == Target.COORDINATOR);
     }
 }

@@ -145,9 +145,10 @@ final class CellRun {
             }
         }
         if (cell.fault() == Fault.FAILING_DNS && cell.stops()) {
-local.await("the stop to be permitted without DNS", () -> !roles.other().isAlive());
-}
-if (cell.losesLeader()) {
+            local.await(
+                    "the stop to be permitted without DNS", () -> !roles.other().isAlive());
+        }
+        if (cell.losesLeader()) {
             require(!local.isReady(roles.sick()), roles.sick().name() + " has no leader, but is ready");
         }
     }

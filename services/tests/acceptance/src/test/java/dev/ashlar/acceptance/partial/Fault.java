@@ -27,7 +27,9 @@ enum Fault {
     ONE_WAY_LINK,
     CUT_FROM_PEER,
     DESCRIPTORS,
-    DAMAGED_BLOCK, FAILING_DNS, DEAD_BEHIND_PROXY;
+    DAMAGED_BLOCK,
+    FAILING_DNS,
+    DEAD_BEHIND_PROXY;
 
     private static final int VALUE_BYTES = 500_000;
 
@@ -69,8 +71,11 @@ enum Fault {
                 yield network::repair;
             }
             case FAILING_DNS -> cluster.failDns();
-case DEAD_BEHIND_PROXY -> { crashBehindProxy(cluster, roles); yield () -> {}; }
-case DESCRIPTORS -> leakConnections(victim);
+            case DEAD_BEHIND_PROXY -> {
+                crashBehindProxy(cluster, roles);
+                yield () -> {};
+            }
+            case DESCRIPTORS -> leakConnections(victim);
             case DAMAGED_BLOCK -> {
                 damage(victim);
                 yield () -> {};
@@ -79,23 +84,29 @@ case DESCRIPTORS -> leakConnections(victim);
     }
 
     /** Kills the victim. A shard's leader first executes a write of each API, whose response its proxy replaces. */
-private static void crashBehindProxy(FaultyCluster cluster, Roles roles) {
-ServerProcess victim = roles.victim();
-cluster.network().respondInPlaceOf(victim, true);
-if (victim.isStore() && victim == roles.leader()) {
-String key = "{\"key\":\"b25jZQ==\"}";
-Http.Response put = FaultyCluster.etcd(roles.other()).send("POST", "/kv/put", key);
-Http.Response create = FaultyCluster.api(roles.other()).send("PUT", "/v1/kv/created", "v", "If-None-Match", "*");
+    private static void crashBehindProxy(FaultyCluster cluster, Roles roles) {
+        ServerProcess victim = roles.victim();
+        cluster.network().respondInPlaceOf(victim, true);
+        if (victim.isStore() && victim == roles.leader()) {
+            String key = "{\"key\":\"b25jZQ==\"}";
+            Http.Response put = FaultyCluster.etcd(roles.other()).send("POST", "/kv/put", key);
+            Http.Response create =
+                    FaultyCluster.api(roles.other()).send("PUT", "/v1/kv/created", "v", "If-None-Match", "*");
 
-assertThat(FaultyCluster.etcd(victim).post("/kv/range", key).at("/kvs/0/version").asInt()).as("times that one put was applied").isOne();
-assertThat(put.body()).contains("request timed out");
-create.is(504);
-}
-victim.kill();
-cluster.network().respondInPlaceOf(victim, false);
-}
+            assertThat(FaultyCluster.etcd(victim)
+                            .post("/kv/range", key)
+                            .at("/kvs/0/version")
+                            .asInt())
+                    .as("times that one put was applied")
+                    .isOne();
+            assertThat(put.body()).contains("request timed out");
+            create.is(504);
+        }
+        victim.kill();
+        cluster.network().respondInPlaceOf(victim, false);
+    }
 
-/** Keeps a leader's link busy until the leader has handed over. */
+    /** Keeps a leader's link busy until the leader has handed over. */
     private static void congest(FaultyCluster cluster, ServerProcess leader) {
         String value = "v".repeat(150_000);
         Http api = FaultyCluster.api(leader);

@@ -71,7 +71,7 @@ final class FaultyCluster implements AutoCloseable {
         environment.put("FAULT_DELAY_FILE", control(name + ".delay", "0").toString());
         environment.put("FAULT_ERROR_FILE", controls.resolve(name + ".error").toString());
         environment.put("FAULT_DNS_FILE", controls.resolve("dns").toString());
-environment.put("FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS));
+        environment.put("FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS));
     }
 
     private Path control(String file, String content) {
@@ -99,9 +99,12 @@ environment.put("FAULT_DESCRIPTORS", Integer.toString(DESCRIPTORS));
     }
 
     /** Fails all lookups of all processes, until the result is closed. */
-Closeable failDns() { Path file = control("dns", ""); return () -> Files.delete(file); }
+    Closeable failDns() {
+        Path file = control("dns", "");
+        return () -> Files.delete(file);
+    }
 
-/** Returns when one sync of the process has failed. */
+    /** Returns when one sync of the process has failed. */
     void failOneSync(ServerProcess process) {
         Path file = control(process.name() + ".error", "");
         cluster.await("a sync of " + process.name(), () -> !Files.exists(file));

@@ -15,9 +15,9 @@ final class Network implements AutoCloseable {
     private static final long SLOW_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** Domain of the names that faults.c resolves. */
-private static final String DOMAIN = ".ashlar.test";
+    private static final String DOMAIN = ".ashlar.test";
 
-private final Map<String, Cable> cables = new ConcurrentHashMap<>();
+    private final Map<String, Cable> cables = new ConcurrentHashMap<>();
     private final Map<String, String> namesBySource = new ConcurrentHashMap<>();
 
     /** Times at which the two directions of the slow link are idle again. */
@@ -39,8 +39,8 @@ private final Map<String, Cable> cables = new ConcurrentHashMap<>();
             pass(isInbound ? peer : name, isInbound ? name : peer, bytes);
         }));
         environment.put("FAULT_DNS_ADDRESS", environment.get("ASHLAR_ADVERTISE_HOST"));
-environment.put("ASHLAR_ADVERTISE_HOST", name + DOMAIN);
-environment.compute("ASHLAR_COORDINATORS", (_, urls) -> urls.replace("127.0.0.1", "coordinators" + DOMAIN));
+        environment.put("ASHLAR_ADVERTISE_HOST", name + DOMAIN);
+        environment.compute("ASHLAR_COORDINATORS", (_, urls) -> urls.replace("127.0.0.1", "coordinators" + DOMAIN));
     }
 
     private void pass(String from, String to, int bytes) throws InterruptedException {
@@ -73,9 +73,11 @@ environment.compute("ASHLAR_COORDINATORS", (_, urls) -> urls.replace("127.0.0.1"
     }
 
     /** Makes a proxy respond to the HTTP requests that peers send to a process. */
-void respondInPlaceOf(ServerProcess process, boolean responds) { cables.get(process.name()).replaceResponses(responds); }
+    void respondInPlaceOf(ServerProcess process, boolean responds) {
+        cables.get(process.name()).replaceResponses(responds);
+    }
 
-void slowDown(ServerProcess process) {
+    void slowDown(ServerProcess process) {
         slow = process.name();
     }
 

@@ -55,7 +55,8 @@ class PartialFaultsTest {
 
     private static List<Cell> selected(Fault fault, Cell.Target target) {
         return Stream.of(new Cell(fault, target, false), new Cell(fault, target, true))
-                .filter(cell -> !cell.repeatsAnother() && CELLS.matcher(cell.name()).find())
+                .filter(cell ->
+                        !cell.repeatsAnother() && CELLS.matcher(cell.name()).find())
                 .toList();
     }
 

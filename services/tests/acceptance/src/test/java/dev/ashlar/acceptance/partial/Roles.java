@@ -19,10 +19,14 @@ record Roles(ServerProcess leader, ServerProcess victim, ServerProcess sick, Ser
                 .filter(process -> process.isStore() == ofStores && process != leader)
                 .toList();
         if (cell.fault() == Fault.FAILING_DNS) {
-// When a leader stops, the others must reach a peer that they may never have called.
-return new Roles(leader, followers.getFirst(), followers.getFirst(), cell.target() == Cell.Target.FOLLOWER ? followers.getLast() : leader);
-}
-ServerProcess victim = cell.target() == Cell.Target.FOLLOWER ? followers.getFirst() : leader;
+            // When a leader stops, the others must reach a peer that they may never have called.
+            return new Roles(
+                    leader,
+                    followers.getFirst(),
+                    followers.getFirst(),
+                    cell.target() == Cell.Target.FOLLOWER ? followers.getLast() : leader);
+        }
+        ServerProcess victim = cell.target() == Cell.Target.FOLLOWER ? followers.getFirst() : leader;
         if (cell.fault() != Fault.CUT_FROM_PEER) {
             return new Roles(leader, victim, victim, followers.getLast());
         }
