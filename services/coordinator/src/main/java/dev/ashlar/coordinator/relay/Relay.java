@@ -33,7 +33,8 @@ import dev.ashlar.common.error.ErrorCode;
  *   <li>A process that cannot be reached has received nothing, so the next one is tried. Without one the failure is
  *       {@code no_leader}.
  *   <li>A request that was sent is never sent again. If its response is lost, a read fails with {@code no_leader}, and
- *       a write with {@code timeout}: its outcome is unknown. The {@linkplain Responses error of a proxy} counts as a lost response.
+ *       a write with {@code timeout}: its outcome is unknown. The {@linkplain Responses error of a proxy} counts as a
+ *       lost response.
  *   <li>A streamed response that is aborted closes the client's connection, so that it cannot look complete.
  * </ol>
  *

@@ -73,7 +73,10 @@ final class AwaitedAnswers {
         }
     }
 
-    /** Notes that a proxy or another cluster has responded in a store's place. Each further write to a proxy would get an unknown outcome. */
+    /**
+     * Notes that a proxy or another cluster has responded in a store's place. Each further write to a proxy would get
+     * an unknown outcome.
+     */
     void displaced(String address) {
         unreachable(address);
         displacedNanos.put(address, System.nanoTime());
@@ -96,7 +99,10 @@ final class AwaitedAnswers {
         return isOverdue(address, nowNanos - SILENT_NANOS);
     }
 
-    /** Whether a store has sent no response since a request that is older than one check interval, or that a proxy has just answered. */
+    /**
+     * Whether a store has sent no response since a request that is older than one check interval, or that a proxy has
+     * just answered.
+     */
     boolean isOverdue(String address) {
         long nowNanos = System.nanoTime();
         Long displaced = displacedNanos.get(address);

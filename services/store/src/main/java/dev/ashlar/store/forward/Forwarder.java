@@ -36,8 +36,8 @@ import dev.ashlar.store.config.StoreMemory;
  *   <li>Each connection carries one request at a time. A server answers pipelined requests one after the other, and
  *       writes that wait for each other's fsync would undo the batching.
  *   <li>The result is {@code NotSent} only when no byte can have left, or another cluster has refused the request.
- *       Every other failure is {@code Lost}. That includes a response that does not {@linkplain Responses come from a store},
- *       and one that has not come some time after another store has become the leader ({@link AwaitedAnswers}).
+ *       Every other failure is {@code Lost}. That includes a response that does not {@linkplain Responses come from a
+ *       store}, and one that has not come some time after another store has become the leader ({@link AwaitedAnswers}).
  * </ol>
  *
  * <p>Must be called on an event loop. The callback runs on the same loop, exactly once.
@@ -199,9 +199,9 @@ public class Forwarder {
     }
 
     /**
-     * Whether a success is the page of another program, which must pass neither for a value nor for an acknowledgement. In every
-     * release a client's read has Ashlar's headers, and the result of a POST has no content type. The callers of internal GET routes
-     * validate the body.
+     * Whether a success is the page of another program, which must pass neither for a value nor for an acknowledgement.
+     * In every release a client's read has Ashlar's headers, and the result of a POST has no content type. The callers
+     * of internal GET routes validate the body.
      */
     private static boolean isForeignSuccess(HttpClientResponse response) {
         HttpClientRequest request = response.request();

@@ -64,7 +64,10 @@ final class CoordinatorClient {
             this.otherCluster = otherCluster;
         }
 
-        /** Whether every coordinator belongs to another cluster. A single one may merely have got the address of a former pod. */
+        /**
+         * Whether every coordinator belongs to another cluster. A single one may merely have got the address of a
+         * former pod.
+         */
         boolean isOtherCluster() {
             return otherCluster;
         }

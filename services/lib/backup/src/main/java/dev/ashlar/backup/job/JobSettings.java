@@ -38,8 +38,8 @@ record JobSettings(Map<String, String> environment) {
     }
 
     /**
-     * A client for a Job of several requests, which must all reach the same cluster. The id is that of the running cluster, and never
-     * that of a backup. A Job that starts again learns it again.
+     * A client for a Job of several requests, which must all reach the same cluster. The id is that of the running
+     * cluster, and never that of a backup. A Job that starts again learns it again.
      */
     ApiClient storesOfOneCluster() throws IOException, InterruptedException {
         ApiClient stores = stores();

@@ -1,8 +1,8 @@
 package dev.ashlar.common.cluster;
 
 /**
- * The HTTP header in which a request names the cluster that it is meant for. A member of that cluster repeats the id in its
- * response. Releases before 0.5.0 neither send nor read the header.
+ * The HTTP header in which a request names the cluster that it is meant for. A member of that cluster repeats the id in
+ * its response. Releases before 0.5.0 neither send nor read the header.
  */
 public final class ClusterHeader {
     public static final String NAME = "Ashlar-Cluster";

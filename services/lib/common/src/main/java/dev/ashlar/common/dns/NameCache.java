@@ -29,8 +29,8 @@ public final class NameCache {
     }
 
     /**
-     * Makes the JDK fall back to the last address after a failed lookup. For the Jobs and the archiver, whose HTTP client cannot use
-     * {@link Names}. Must be called before the first lookup of the process.
+     * Makes the JDK fall back to the last address after a failed lookup. For the Jobs and the archiver, whose HTTP
+     * client cannot use {@link Names}. Must be called before the first lookup of the process.
      */
     public static void keepLastAddresses() {
         Security.setProperty("networkaddress.cache.stale.ttl", Integer.toString(STALE_SECONDS));

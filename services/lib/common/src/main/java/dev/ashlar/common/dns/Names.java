@@ -20,11 +20,11 @@ import java.util.function.LongSupplier;
  *
  * <p>Threads of this class look up each name once at a time, and cache the address for {@link NameCache#FOUND_SECONDS}.
  * A later request waits for a new lookup, but at most until that lookup has taken {@link #PATIENCE_MS}. If the lookup
- * fails or takes longer, the request gets the last known address, however old. That also holds for a name that no longer
- * exists, which the JDK does not tell from a failure of the name server.
+ * fails or takes longer, the request gets the last known address, however old. That also holds for a name that no
+ * longer exists, which the JDK does not tell from a failure of the name server.
  *
- * <p>Such a fallback address may belong to another pod by now. It is kept while callers {@link #confirm} it, and dropped when a
- * caller {@link #reject}s it, or {@link #KEPT_SECONDS} after a use that nobody has confirmed.
+ * <p>Such a fallback address may belong to another pod by now. It is kept while callers {@link #confirm} it, and
+ * dropped when a caller {@link #reject}s it, or {@link #KEPT_SECONDS} after a use that nobody has confirmed.
  *
  * <p>Any thread may call this class. Callbacks on the result run on the caller's thread, a lookup thread or a timer
  * thread, so pass longer work on.
@@ -113,7 +113,10 @@ public final class Names {
         this.nanos = nanos;
     }
 
-    /** The instance that Raft and the HTTP calls to peers share. It is created late, to stay out of a native image's heap. */
+    /**
+     * The instance that Raft and the HTTP calls to peers share. It is created late, to stay out of a native image's
+     * heap.
+     */
     public static synchronized Names ofProcess() {
         if (ofProcess == null) {
             ofProcess = new Names();

@@ -25,10 +25,10 @@ import dev.ashlar.common.error.ErrorCode;
  * The rules for every HTTP call between stores and coordinators, on both sides. Thread-safe.
  *
  * <ol>
- *   <li>A request names its cluster once the sender knows it, and the receiver refuses another cluster before it acts. A
- *       request that names none is served.
- *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. A caller that acts on a
- *       refusal asks {@link Responses}.
+ *   <li>A request names its cluster once the sender knows it, and the receiver refuses another cluster before it acts.
+ *       A request that names none is served.
+ *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. A caller that
+ *       acts on a refusal asks {@link Responses}.
  *   <li>A failed lookup keeps the last address for as long as this cluster responds there ({@link Names}).
  * </ol>
  */
@@ -52,7 +52,9 @@ public final class PeerRules {
         clusterId = cluster;
     }
 
-    /** Resolves the {@code host:port} of a peer in the background, since DNS may be down at the first call to that peer. */
+    /**
+     * Resolves the {@code host:port} of a peer in the background, since DNS may be down at the first call to that peer.
+     */
     public void prefetch(String address) {
         int colon = address.lastIndexOf(':');
         if (colon > 0) {
@@ -61,8 +63,8 @@ public final class PeerRules {
     }
 
     /**
-     * Checks the cluster that a received request names, and marks the response. A process without a cluster has no data to
-     * protect, and must respond to the coordinators that it is about to join.
+     * Checks the cluster that a received request names, and marks the response. A process without a cluster has no data
+     * to protect, and must respond to the coordinators that it is about to join.
      *
      * @throws ApiException {@code no_leader}, which every sender understands as "nothing was executed, try again"
      */
@@ -86,8 +88,8 @@ public final class PeerRules {
     }
 
     /**
-     * Opens a request to a peer. The name is looked up off the event loop. Connections are pooled by address, so a pod that
-     * comes back with another one is found.
+     * Opens a request to a peer. The name is looked up off the event loop. Connections are pooled by address, so a pod
+     * that comes back with another one is found.
      *
      * @param then continues with the request as the client provides it, before any change of threads
      */

@@ -10,15 +10,19 @@ import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.common.cluster.ClusterHeader;
 
 /**
- * Checks for whether a response comes from an Ashlar process. A proxy responds in the place of a process that dies during a
- * request, with any status. Such a response is no refusal: the outcome is unknown, as if the connection had broken.
+ * Checks for whether a response comes from an Ashlar process. A proxy responds in the place of a process that dies
+ * during a request, with any status. Such a response is no refusal: the outcome is unknown, as if the connection had
+ * broken.
  */
 public final class Responses {
     private static final String HEADER_PREFIX = "Ashlar-";
 
     private Responses() {}
 
-    /** Whether a response is an error with neither a header nor an error code of Ashlar. Every release sends one of the two. */
+    /**
+     * Whether a response is an error with neither a header nor an error code of Ashlar. Every release sends one of the
+     * two.
+     */
     public static boolean isProxyError(int status, MultiMap headers, Buffer body) {
         return isUnmarkedError(status, headers) && !hasErrorCode(headers, body);
     }

@@ -173,8 +173,8 @@ public final class Cable implements AutoCloseable {
     }
 
     /**
-     * Sets whether each HTTP response is replaced by a bare 503, as a sidecar sends when its process dies after executing a request. From
-     * the first call on, the cable also responds with 503 whenever the process is down.
+     * Sets whether each HTTP response is replaced by a bare 503, as a sidecar sends when its process dies after
+     * executing a request. From the first call on, the cable also responds with 503 whenever the process is down.
      */
     public void replaceResponses(boolean replaces) {
         isSidecar = true;
