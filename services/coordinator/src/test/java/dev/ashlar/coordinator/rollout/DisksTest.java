@@ -9,13 +9,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class DisksTest {
-    private static final String SET = """
-            {"metadata": {"annotations": {"ashlar.dev/disk-size": "%s"}}, "spec": {"replicas": 2}}""";
-    private static final String CLAIM = """
-            {"metadata": {"resourceVersion": "7"}, "spec": {"resources": {"requests": {"storage": "%s"}}},
-             "status": {"phase": "%s", "capacity": {"storage": "%s"}, "allocatedResourceStatuses": {"storage": "%s"},
-                        "conditions": [{"type": "Resizing", "status": "True"}]}}""";
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             # size | request        | capacity | infeasible | get | patch | patches | state   | message
@@ -49,16 +42,20 @@ class DisksTest {
             @TempDir Path account)
             throws Exception {
         try (ApiServerStub server = new ApiServerStub(account, "127.0.0.1")) {
-            server.object = CLAIM.formatted(
-                    request,
-                    capacity.isEmpty() ? "Pending" : "Bound",
-                    capacity,
-                    infeasible ? "ControllerResizeInfeasible" : "");
+            server.object = """
+                    {"metadata": {"resourceVersion": "7"}, "spec": {"resources": {"requests": {"storage": "%s"}}},
+                     "status": {"phase": "%s", "capacity": {"storage": "%s"}, "allocatedResourceStatuses": {"storage": "%s"},
+                                "conditions": [{"type": "Resizing", "status": "True"}]}}""".formatted(
+                            request,
+                            capacity.isEmpty() ? "Pending" : "Bound",
+                            capacity,
+                            infeasible ? "ControllerResizeInfeasible" : "");
             server.readStatus = get;
             server.writeStatus = patch;
 
             Disks.Status status =
-                    new Disks(server.resources).grow(server.resources.json().readTree(SET.formatted(size)));
+                    new Disks(server.resources).grow(server.resources.json().readTree("""
+                    {"metadata": {"annotations": {"ashlar.dev/disk-size": "%s"}}, "spec": {"replicas": 2}}""".formatted(size)));
 
             assertThat(status.state()).isEqualTo(state);
             assertThat(status.message()).contains(message);

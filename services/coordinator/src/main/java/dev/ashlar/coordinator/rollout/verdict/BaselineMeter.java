@@ -48,8 +48,14 @@ public final class BaselineMeter {
 
     private Baseline shares() {
         return new Baseline(requests.methods()
-                .filter(method -> requests.hasEnough(method, limits))
+                .filter(method -> requests.hasEnough(method, limits) || isAlwaysRefused(method))
                 .collect(Collectors.toMap(method -> method, method -> requests.share(method, Count.REFUSED))));
+    }
+
+    /** A slow client, such as a candidate that retries a conditional put, has enough requests only in a long soak. */
+    private boolean isAlwaysRefused(String method) {
+        return requests.count(method, Count.REFUSED) >= limits.of(Thresholds.Name.MIN_ERRORS)
+                && requests.share(method, Count.REFUSED) >= 1;
     }
 
     /** Empty until the first window has ended. */

@@ -76,6 +76,23 @@ class SoakTest {
                 .startsWith(verdict);
     }
 
+    /** Each pod has counted 600 successful puts, which are probes, beside the requests of the clause. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                         | hold the updated pods got 0 requests
+            canary put.ok=110          | promote healthy
+            canary put.precondition=10 | hold the updated pods refused 60 of 60 http put
+            """)
+    void probesAreNeitherTrafficNorSuccesses(String clauses, String verdict) {
+        Soak soak = new Soak(60, 200, Thresholds.parse("REQUIRE_TRAFFIC=1"), Soak.Mode.COMPARE, Baseline.NONE);
+
+        for (int at = 0; at <= 60; at += 10) {
+            soak.add(at, samples(new CanaryObservations(clauses), at, PASSING, 10L * at));
+        }
+
+        assertThat(text(soak)).startsWith(verdict);
+    }
+
     @Test
     void clientThatOldPodsBeginToThrottleMayMoveInTheNextSoak() {
         Soak first = soak(60, "store-0 put.throttled=50", Soak.Mode.COMPARE, NO_REFUSALS, PASSING);
@@ -90,6 +107,7 @@ class SoakTest {
             store-0 put.throttled=100                            | =0.25,http put=0.25
             canary get.ok=1                                      | =0.0,http put=0.0
             store-0@0-20 put.throttled=100; store-0@10- uid=new; store-0@20- restarts=1 | =0.0,http put=0.0
+            all put.ok=0; canary put.precondition=2              | =1.0,http put=1.0
             store-0 scraped=no                                   | ''
             """)
     void baselineHasTheMethodsWithEnoughRequests(String clauses, String text) {
@@ -97,7 +115,7 @@ class SoakTest {
 
         for (int at = 0; at <= 30; at += 10) {
             assertThat(meter.baseline()).isEmpty();
-            meter.add(1_000L * at, samples(new CanaryObservations(clauses), at, PASSING));
+            meter.add(1_000L * at, samples(new CanaryObservations(clauses), at, PASSING, 0));
         }
 
         assertThat(meter.baseline().map(Baseline::text)).hasValue(text);
@@ -122,16 +140,17 @@ class SoakTest {
                 .collect(Collectors.joining(" "));
         Soak soak = new Soak(60, 200, Thresholds.parse(thresholds), mode, baseline);
         for (int at = 0; at <= until; at += 10) {
-            soak.add(at, samples(observations, at, probes));
+            soak.add(at, samples(observations, at, probes, 0));
         }
         return soak;
     }
 
-    private static List<PodSample> samples(CanaryObservations observations, int at, List<String> probes) {
+    private static List<PodSample> samples(
+            CanaryObservations observations, int at, List<String> probes, long probePuts) {
         List<PodSample> pods = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             char letter = probes.get(i).charAt(Math.min(at / 10, probes.get(i).length() - 1));
-            pods.add(sample(observations.pod("store-" + i, i == 2, at), letter));
+            pods.add(sample(observations.pod("store-" + i, i == 2, at), letter, probePuts));
         }
         return pods;
     }
@@ -141,7 +160,7 @@ class SoakTest {
                 + soak.verdict().reason();
     }
 
-    private static PodSample sample(String lines, char letter) {
+    private static PodSample sample(String lines, char letter, long probePuts) {
         String[] pod = lines.substring(0, lines.indexOf('\n')).split(" ", -1);
         return new PodSample(
                 pod[1],
@@ -152,7 +171,9 @@ class SoakTest {
                 pod[5],
                 pod[6],
                 lines.contains("metric ")
-                        ? StoreMetrics.parse(lines.replace("metric " + pod[1] + " ", ""), Map.of())
+                        ? StoreMetrics.parse(
+                                lines.replace("metric " + pod[1] + " ", ""),
+                                Map.of(new StoreMetrics.Series("http put", "put", "ok"), probePuts))
                         : StoreMetrics.UNREADABLE,
                 new ProbeResult(ProbeResult.Outcome.values()[Math.max(0, "PFWN".indexOf(letter))], ""),
                 letter == 'U' ? "unhealthy" : "");

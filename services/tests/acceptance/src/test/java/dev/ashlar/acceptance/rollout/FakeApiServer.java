@@ -1,6 +1,7 @@
 package dev.ashlar.acceptance.rollout;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class FakeApiServer implements AutoCloseable {
     private final Map<String, ObjectNode> objects = new HashMap<>();
     private final Map<String, Integer> reads = new HashMap<>();
     private final List<String> events = new ArrayList<>();
-    private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final Path account;
     private long version;
 
