@@ -38,9 +38,11 @@ public final class AshlarClient implements AutoCloseable {
 
     private final Sender sender;
     private final Locks locks;
+    private final Leases leases;
 
     AshlarClient(Sender sender) {
         this.sender = sender;
+        this.leases = new Leases(sender);
         this.locks = new Locks(sender, sender.connection().timeout());
     }
 
@@ -102,6 +104,9 @@ public final class AshlarClient implements AutoCloseable {
 
     /** Writes on terms; throws {@link PreconditionFailedException} with the present revision when they do not hold. */
     public Written put(String key, byte[] value, WriteOptions options) {
+        if (options.lease().isPresent()) {
+            return leases.put(key, value, options);
+        }
         String query = options.ttl()
                 .map(ttl -> Paths.query(Map.of("ttl", ttl.toMillis() + "ms")))
                 .orElse("");
@@ -187,6 +192,11 @@ public final class AshlarClient implements AutoCloseable {
         return locks.holder(name);
     }
 
+    /** The leases of this client's {@linkplain AshlarClientBuilder#keyspace keyspace}. */
+    public Leases leases() {
+        return leases;
+    }
+
     /**
      * Tells every change below a prefix (every change when it is empty) from now on: it returns when a store has opened
      * it, so what is listed afterwards and what it tells leave no gap. Throws {@link UnreachableException} when no
@@ -209,7 +219,7 @@ public final class AshlarClient implements AutoCloseable {
         return cursor.isEmpty() ? watch.awaitBegin(sender.connection().timeout().multipliedBy(2)) : watch;
     }
 
-    private static Answer succeeded(Answer answer) {
+    static Answer succeeded(Answer answer) {
         if (!answer.ok()) {
             throw Problem.of(answer);
         }
@@ -244,7 +254,7 @@ public final class AshlarClient implements AutoCloseable {
                 done.path("revision").asLong());
     }
 
-    /** Ends what is under way. Watches and locks have to be closed by themselves. */
+    /** Ends what is under way. Watches, locks and leases have to be closed by themselves. */
     @Override
     public void close() {
         sender.close();

@@ -30,7 +30,7 @@ public final class Watch implements AutoCloseable {
     private static final int AHEAD_EVENTS_MAX = 256;
 
     /** A change that was not taken yet, and the cursor from which a watch would deliver it again. */
-    private record Pending(Change change, String cursorBefore) {}
+    private record Pending(Change change, boolean isComplete, String cursorBefore) {}
 
     private final EventStream stream;
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
@@ -44,6 +44,8 @@ public final class Watch implements AutoCloseable {
     private String lastCursor;
     private RuntimeException failure;
     private volatile boolean closed;
+    private volatile boolean isComplete = true;
+    private volatile boolean marksComplete;
 
     Watch(EventStream stream, String cursor) {
         this.stream = stream;
@@ -86,7 +88,9 @@ public final class Watch implements AutoCloseable {
                 throw failure;
             }
             changed.signalAll();
-            return Optional.ofNullable(pending.poll()).map(Pending::change);
+            Optional<Pending> next = Optional.ofNullable(pending.poll());
+            next.ifPresent(taken -> isComplete = taken.isComplete());
+            return next.map(Pending::change);
         } finally {
             lock.unlock();
         }
@@ -105,6 +109,16 @@ public final class Watch implements AutoCloseable {
         }
     }
 
+    /** Whether the last change that {@link #poll} returned leaves no transaction of its shard incomplete. */
+    public boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Whether the store that opened this watch last tells {@link #isComplete}. A store of 0.4.0 does not. */
+    public boolean marksComplete() {
+        return marksComplete;
+    }
+
     /** Whether {@link #close} was called. A watch that has failed is not closed: its {@link #poll} throws. */
     public boolean isClosed() {
         return closed;
@@ -113,7 +127,10 @@ public final class Watch implements AutoCloseable {
     private void read() {
         try {
             stream.follow(event -> {
-                add(event.isChange() ? Optional.of(change(event)) : Optional.empty(), event.id());
+                if (event.name().equals("open")) {
+                    marksComplete = event.json().path("marks_complete").asBoolean();
+                }
+                add(event);
                 begun.complete(null);
             });
         } catch (RuntimeException ended) {
@@ -124,14 +141,16 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private void add(Optional<Change> change, String cursor) {
+    private void add(EventStream.Event event) {
+        Optional<JsonValue> data = event.isChange() ? Optional.of(event.json()) : Optional.empty();
         update(() -> {
             while (pending.size() >= AHEAD_EVENTS_MAX && !closed) {
                 changed.awaitUninterruptibly();
             }
             if (!closed) {
-                change.ifPresent(next -> pending.add(new Pending(next, lastCursor)));
-                lastCursor = cursor.isEmpty() ? lastCursor : cursor;
+                data.ifPresent(json -> pending.add(
+                        new Pending(change(event, json), json.path("complete").asBoolean(), lastCursor)));
+                lastCursor = event.id().isEmpty() ? lastCursor : event.id();
             }
         });
     }
@@ -146,8 +165,7 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    private static Change change(EventStream.Event event) {
-        JsonValue data = event.json();
+    private static Change change(EventStream.Event event, JsonValue data) {
         Entry entry = Pages.entry(data);
         return new Change(
                 entry.key(),

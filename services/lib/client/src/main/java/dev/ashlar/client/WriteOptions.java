@@ -13,7 +13,7 @@ import dev.ashlar.common.error.ErrorCode;
 /** On what terms something is written. Immutable: each method gives a changed copy. */
 public final class WriteOptions {
     /** Without a condition, for good, as bytes. */
-    public static final WriteOptions NONE = new WriteOptions(Map.of(), Optional.empty());
+    public static final WriteOptions NONE = new WriteOptions(Map.of(), Optional.empty(), Optional.empty());
 
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
@@ -23,10 +23,12 @@ public final class WriteOptions {
 
     private final Map<String, String> headers;
     private final Optional<Duration> ttl;
+    private final Optional<String> lease;
 
-    private WriteOptions(Map<String, String> headers, Optional<Duration> ttl) {
+    private WriteOptions(Map<String, String> headers, Optional<Duration> ttl, Optional<String> lease) {
         this.headers = headers;
         this.ttl = ttl;
+        this.lease = lease;
     }
 
     /** Only when the key has this revision, from 1. */
@@ -50,7 +52,16 @@ public final class WriteOptions {
         if (ttl.toMillis() < Limits.TTL_MS_MIN || ttl.toMillis() > Limits.TTL_MS_MAX) {
             throw wrong("a ttl is 1 s to 365 days, not " + ttl);
         }
-        return new WriteOptions(headers, Optional.of(ttl));
+        return new WriteOptions(headers, Optional.of(ttl), lease);
+    }
+
+    /**
+     * Attaches the key to the lease with this {@linkplain HeldLease#id ID}. For puts without a ttl, a content type and an
+     * idempotency key. Such a put is not retried after an unknown outcome. The client reads the key instead, and reports success
+     * if the key has this lease and this value; {@link Written#created} is then true only with {@link #ifAbsent}.
+     */
+    public WriteOptions lease(String id) {
+        return new WriteOptions(headers, ttl, Optional.of(Leases.canonical(id)));
     }
 
     /** Kept with the value, up to 256 bytes; {@code application/octet-stream} by itself. For puts. */
@@ -87,7 +98,7 @@ public final class WriteOptions {
     private WriteOptions with(String name, String value) {
         Map<String, String> changed = new LinkedHashMap<>(headers);
         changed.put(name, value);
-        return new WriteOptions(changed, ttl);
+        return new WriteOptions(changed, ttl, lease);
     }
 
     /** For one call: what it lacks is made up, and what its kind does not take is refused. */
@@ -98,9 +109,33 @@ public final class WriteOptions {
         if (!conditions && headers.containsKey(IF_MATCH)) {
             throw wrong(what + " takes no revision");
         }
+        if (lease.isPresent()) {
+            throw wrong(what + " takes no lease");
+        }
         Map<String, String> all = new LinkedHashMap<>(headers);
         all.computeIfAbsent(IDEMPOTENCY_KEY, none -> UUID.randomUUID().toString());
         return all;
+    }
+
+    /** The headers of a put with a lease. */
+    Map<String, String> leasedHeaders() {
+        if (ttl.isPresent() || headers.containsKey(CONTENT_TYPE) || headers.containsKey(IDEMPOTENCY_KEY)) {
+            throw wrong("a put with a lease takes no ttl, no content type and no idempotency key");
+        }
+        return headers;
+    }
+
+    boolean isCreateOnly() {
+        return headers.containsKey(IF_NONE_MATCH);
+    }
+
+    /** Whether the write is conditional on this revision. */
+    boolean replaces(long revision) {
+        return ("\"" + revision + "\"").equals(headers.get(IF_MATCH));
+    }
+
+    Optional<String> lease() {
+        return lease;
     }
 
     Optional<Duration> ttl() {

@@ -84,4 +84,16 @@ class WatchTest {
             assertThat(watch.poll(Duration.ZERO)).isEmpty();
         }
     }
+
+    @Test
+    void tellsWhichChangeEndsATransaction() throws InterruptedException {
+        store.cuts(
+                OPEN.replace("{}", "{\"marks_complete\":true}") + PUT + PUT.replace("}", ",\"complete\":true}"), LONG);
+
+        try (Watch watch = client.watch("a")) {
+            assertThat(watch.marksComplete()).isTrue();
+            assertThat(watch.poll(LONG).map(change -> watch.isComplete())).contains(false);
+            assertThat(watch.poll(LONG).map(change -> watch.isComplete())).contains(true);
+        }
+    }
 }

@@ -20,6 +20,7 @@ import dev.ashlar.cli.command.GetCommand;
 import dev.ashlar.cli.command.HistoryCommand;
 import dev.ashlar.cli.command.ImportCommand;
 import dev.ashlar.cli.command.KeyspaceCommand;
+import dev.ashlar.cli.command.LeaseCommand;
 import dev.ashlar.cli.command.LockCommand;
 import dev.ashlar.cli.command.LocksCommand;
 import dev.ashlar.cli.command.LsCommand;
@@ -42,8 +43,8 @@ public final class Commands {
             new Group(
                     "Keys:",
                     List.of(
-                            "get", "put", "del", "ls", "edit", "history", "watch", "txn", "lock", "locks", "export",
-                            "import", "diff")),
+                            "get", "put", "del", "ls", "edit", "history", "watch", "txn", "lock", "locks", "lease",
+                            "export", "import", "diff")),
             new Group(
                     "The cluster:",
                     List.of(
@@ -78,6 +79,7 @@ public final class Commands {
             case "txn" -> new TxnCommand();
             case "lock" -> new LockCommand();
             case "locks" -> new LocksCommand();
+            case "lease" -> new LeaseCommand();
             case "export" -> new ExportCommand();
             case "import" -> new ImportCommand();
             case "diff" -> new DiffCommand();

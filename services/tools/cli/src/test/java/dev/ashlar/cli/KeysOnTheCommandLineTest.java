@@ -145,4 +145,16 @@ class KeysOnTheCommandLineTest {
                 .contains("a\\u001b[2J")
                 .contains("(binary)");
     }
+
+    @Test
+    void historyPrintsTheValueThatADeletionReplaced() {
+        store.answers(200, "{\"items\":[{\"event\":\"delete\",\"previous\":{\"value\":\"b2xk\"}}]}")
+                .answers(200, "{\"items\":[{\"event\":\"delete\"}]}");
+
+        assertThat(Ran.ashlar("history", "a", "--previous", "-e", store.url()).out())
+                .isEqualTo("old");
+        assertThat(Ran.ashlar("history", "a", "--previous", "-e", store.url()).exit())
+                .isEqualTo(1);
+        assertThat(store.asked.getFirst().uri()).isEqualTo("/v1/history?key=a&limit=1&previous=true");
+    }
 }

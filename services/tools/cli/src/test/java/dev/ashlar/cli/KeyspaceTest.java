@@ -40,6 +40,10 @@ class KeyspaceTest {
                 "history a",
                 "watch",
                 "locks",
+                "lease grant 1h",
+                "lease get ff",
+                "lease revoke ff",
+                "put a 1 --lease ff",
                 "lock a -- true"
             })
     void everyCommandForKeysNamesItsKeyspaceAndTakesAnOlderStoreForAnError(String line) {

@@ -99,6 +99,9 @@ final class Attempts {
         Deque<URI> round = new ArrayDeque<>(route.round());
         boolean followed = false;
         while (!round.isEmpty() && leftMs() > 0 && closed.getCount() > 0) {
+            if (unknown.isPresent() && !call.isRepeatable()) {
+                throw Problem.unknown(call, unknown.get());
+            }
             URI endpoint = round.removeFirst();
             long leftMs = leftMs();
             long limitMs = round.isEmpty() ? leftMs : Math.min(leftMs, Math.max(TRY_MS_MIN, leftMs / 3));

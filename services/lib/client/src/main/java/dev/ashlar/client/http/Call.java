@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A request that may be sent more than once: a read, a write that carries an Idempotency-Key, so that a repetition
  * applies once (S4), or one whose repetition changes nothing by its nature (a lock of the same owner, an order to
- * coordinators).
+ * coordinators). A put with a lease is the exception: see {@link #isRepeatable}.
  *
  * @param path path and query, percent-encoded
  */
@@ -17,6 +17,11 @@ public record Call(String method, String path, Map<String, String> headers, Opti
 
     public boolean writes() {
         return !method.equals("GET");
+    }
+
+    /** Whether the call may be sent again after an unknown outcome. A put with a lease can have no idempotency key. */
+    boolean isRepeatable() {
+        return !path.contains("?lease=");
     }
 
     Optional<String> idempotencyKey() {

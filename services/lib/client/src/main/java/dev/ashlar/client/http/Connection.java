@@ -30,7 +30,7 @@ public record Connection(
         Optional<String> keyspace,
         Optional<TokenFile> tokenFile) {
     private static final Pattern KEYSPACE = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
-    private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|txn|batch|watch|history|locks)([/?]|$)");
+    private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|txn|batch|watch|history|locks|leases)([/?]|$)");
 
     public Connection {
         endpoints = List.copyOf(endpoints);

@@ -47,7 +47,10 @@ final class Arguments {
 
     /** Terms of a write that several commands share; {@code ifRevision} may be null. */
     static WriteOptions writeOptions(String idempotencyKey, Long ifRevision) {
-        WriteOptions options = WriteOptions.NONE.idempotencyKey(idempotencyKey(idempotencyKey));
+        // Without a key, the client chooses one for the writes that take it.
+        WriteOptions options = idempotencyKey == null
+                ? WriteOptions.NONE
+                : WriteOptions.NONE.idempotencyKey(idempotencyKey(idempotencyKey));
         if (ifRevision == null) {
             return options;
         }

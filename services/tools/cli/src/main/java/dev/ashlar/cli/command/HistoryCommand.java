@@ -35,9 +35,11 @@ public final class HistoryCommand implements Command {
                 .option("--limit", "N", "Only the newest N changes, at most " + Limits.KEY_CHANGES_MAX + ".")
                 .otherwise("20")
                 .option("--at", "REVISION", "Only the value that the key had at this revision, unchanged.")
+                .flag("--previous", "Only the value that the last change, or the last up to --at, replaced or deleted.")
                 .examples(
                         "  ashlar history app/config",
                         "  ashlar history app/ --deleted",
+                        "  ashlar history app/config --previous > old.txt",
                         "  ashlar history app/config --at 1041 | ashlar put app/config -    go back to that value");
     }
 
@@ -50,7 +52,11 @@ public final class HistoryCommand implements Command {
     public int run(Session root, Given given) throws InterruptedException {
         String key = given.text("KEY");
         Long at = given.number("--at");
+        boolean previous = given.has("--previous");
         if (given.has("--deleted")) {
+            if (previous) {
+                throw new CliException(ExitCode.USAGE, "--deleted and --previous exclude each other");
+            }
             if (at != null) {
                 throw new CliException(ExitCode.USAGE, "--deleted and --at exclude each other");
             }
@@ -59,12 +65,17 @@ public final class HistoryCommand implements Command {
         }
         Map<String, String> query = new LinkedHashMap<>();
         query.put("key", key);
-        query.put("limit", at == null ? given.text("--limit") : "1");
+        query.put("limit", at == null && !previous ? given.text("--limit") : "1");
+        if (previous) {
+            query.put("previous", "true");
+        }
         if (at != null) {
             query.put("to", at.toString());
         }
         JsonValue history = JsonValue.of(root.stores().ask(Call.get("/v1/history" + Paths.query(query))));
-        if (at != null) {
+        if (previous) {
+            replaced(root, history);
+        } else if (at != null) {
             value(root, history, at);
         } else {
             list(root, history);
@@ -117,7 +128,21 @@ public final class HistoryCommand implements Command {
         if (!change.path("event").asText().equals("put")) {
             throw new CliException(ExitCode.NO, "not_found: there was no such key at revision " + at + ".");
         }
-        byte[] value = Base64.getDecoder().decode(change.path("value").asText());
+        write(root, change);
+    }
+
+    private static void replaced(Session root, JsonValue history) {
+        JsonValue changes = history.path("items");
+        if (changes.size() == 0 || !changes.iterator().next().has("previous")) {
+            throw new CliException(
+                    ExitCode.NO,
+                    "not_found: the change created the key, or the value that it replaced is not remembered.");
+        }
+        write(root, changes.iterator().next().path("previous"));
+    }
+
+    private static void write(Session root, JsonValue version) {
+        byte[] value = Base64.getDecoder().decode(version.path("value").asText());
         root.terminal().out().write(value, 0, value.length);
     }
 

@@ -17,6 +17,7 @@ import dev.ashlar.cli.output.ValuePreview;
 import dev.ashlar.client.AshlarClient;
 import dev.ashlar.client.WriteOptions;
 import dev.ashlar.client.Written;
+import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.syntax.Given;
@@ -44,6 +45,7 @@ public final class PutCommand implements Command {
                         "--ttl",
                         "TIME",
                         "Delete the key after this time, e.g. 30s, 12h. A put without --ttl removes an existing TTL.")
+                .option("--lease", "ID", "In a keyspace: delete the key when this lease ends. See `ashlar lease`.")
                 .flag("--if-absent", "Only create; refused when the key exists.")
                 .option("--if-revision", "N", "Only replace this revision.")
                 .option("--content-type", "TYPE", "Content type, stored with the value and returned on reads.")
@@ -51,7 +53,6 @@ public final class PutCommand implements Command {
                         "--idempotency-key",
                         "ID",
                         "A retry with the same ID is applied only once. Default: a random one for each call.")
-                .habit("lease", "there are no leases here; each key has its own TTL: --ttl")
                 .habit("cas", "use --if-revision, or --if-absent for a new key")
                 .habit("acquire", "to hold a lock, use `ashlar lock`")
                 .examples(
@@ -84,6 +85,7 @@ public final class PutCommand implements Command {
         options = ifAbsent ? options.ifAbsent() : options;
         options = contentType == null ? options : options.contentType(contentType);
         options = Arguments.withTtl(options, ttl);
+        options = given.has("--lease") ? options.lease(given.text("--lease")) : options;
         try (AshlarClient client = root.client()) {
             Written written = client.put(key, bytes(), options);
             root.terminal()
@@ -94,6 +96,14 @@ public final class PutCommand implements Command {
                                             "key", key, "revision", written.revision(), "shard", written.shard()))
                                     : ValuePreview.printable(key) + (written.created() ? " created" : " replaced")
                                             + ", revision " + written.revision() + ", shard " + written.shard());
+        } catch (UnknownOutcomeException unknown) {
+            if (!given.has("--lease")) {
+                throw unknown;
+            }
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    unknown.detail()
+                            + " The put may still be applied: read the key, and its lease with `ashlar lease get ID --keys`.");
         }
         return ExitCode.OK.number();
     }

@@ -1,0 +1,12 @@
+package dev.ashlar.client;
+
+import java.time.Duration;
+import java.util.List;
+/**
+ * A lease as the cluster has it.
+ *
+ * @param left the remaining time, rounded down to seconds
+ * @param keys the first 1,000 keys, if they were requested
+ * @param moreKeys whether the lease has other keys too
+ */
+public record LeaseState(String id, Duration ttl, Duration left, List<String> keys, boolean moreKeys) {}
