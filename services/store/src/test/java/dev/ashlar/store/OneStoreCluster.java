@@ -17,6 +17,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 
 import dev.ashlar.access.tls.ApiProperties;
+import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.Order;
 import dev.ashlar.common.cluster.RegisterResponse;
@@ -46,6 +47,8 @@ public final class OneStoreCluster implements QuarkusTestResourceLifecycleManage
             }
             server.createContext("/internal/v1/stores/register", this::register);
             server.createContext("/internal/v1/stores/heartbeat", this::heartbeat);
+            server.createContext(
+                    "/internal/v1/stores/store-0/stop", exchange -> answer(exchange, GateAnswer.of(List.of())));
             server.start();
             return Map.of(
                     "ashlar.name", "store-0",
