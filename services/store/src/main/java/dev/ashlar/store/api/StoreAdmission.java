@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.load.Admission;
+import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.admission.ConcurrencyLimits;
 import dev.ashlar.common.memory.Budget;
@@ -43,6 +44,7 @@ public class StoreAdmission {
         this(memory.budget(), config.concurrencyTargetMs() * 1_000_000, () -> Optional.ofNullable(
                         replicas.of(Replicas.KEYSPACES))
                 .map(replica -> replica.kv().keyspaces()));
+        ConnectionGuard.countIn(memory.budget());
     }
 
     /** @param local the keyspaces in this store's replica; empty without a replica */

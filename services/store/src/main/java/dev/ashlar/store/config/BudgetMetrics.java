@@ -10,9 +10,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.runtime.StartupEvent;
 
 import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.ConnectionHeap;
 import dev.ashlar.common.memory.Resource;
 
-/** Metrics of the store's {@link Budget}, for each resource. */
+/** Metrics of the store's {@link Budget}, for connections and for each resource. */
 @Singleton
 class BudgetMetrics {
     void register(@Observes StartupEvent started, StoreMemory memory, MeterRegistry registry) {
@@ -26,6 +27,15 @@ class BudgetMetrics {
     }
 
     static void register(Budget budget, MeterRegistry registry) {
+        Gauge.builder("ashlar_connection_memory_bytes", budget.connections(), ConnectionHeap::usedBytes)
+                .description("Heap that connections and their open streams hold")
+                .register(registry);
+        Gauge.builder("ashlar_connection_memory_limit_bytes", budget.connections(), ConnectionHeap::maxBytes)
+                .description("Most heap that connections may hold")
+                .register(registry);
+        FunctionCounter.builder("ashlar_connection_memory_shortages", budget.connections(), ConnectionHeap::refused)
+                .description("Connections, streams and requests that found no room")
+                .register(registry);
         for (Resource resource : Resource.values()) {
             String name = resource.name().toLowerCase(Locale.ROOT);
             Gauge.builder("ashlar_budget_capacity", budget, all -> all.capacity(resource))

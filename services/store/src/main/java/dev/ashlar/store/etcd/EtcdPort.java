@@ -92,12 +92,11 @@ public class EtcdPort {
         if (config.etcdPort() == 0) {
             return;
         }
+        // No idle timeout: as in etcd, a watch may be silent for ever.
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(ConfigProvider.getConfig().getValue("quarkus.http.host", String.class))
                 .setPort(config.etcdPort())
-                .setTcpNoDelay(true)
-                // As in etcd, a watch may be silent for ever. The kernel finds clients that have vanished.
-                .setTcpKeepAlive(true);
+                .setTcpNoDelay(true);
         access.certificates().ifPresent(certificates -> certificates.serveApi(options.setSsl(true)));
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * The requests and bytes that all clients of a process may use at the same time, on all ports. Each keyspace reserves through
@@ -44,6 +45,7 @@ public final class Budget {
     private final Account defaultAccount;
     private final Account peers;
     private final Account anonymous;
+    private final ConnectionHeap connections;
 
     /**
      * Sizes of the pools of bytes.
@@ -51,9 +53,14 @@ public final class Budget {
      * @param defaultRequests requests in flight of the keyspace {@code default}, by both APIs together
      */
     public record Sizes(long sessionBytes, long requestBytes, long responseBytes, int defaultRequests) {
-        /** A tenth, an eighth and a quarter of a heap. The other half is for the store and the garbage collector. */
+        /** A tenth, an eighth and a quarter of a heap. */
         public static Sizes ofHeap(long heapBytes) {
             return new Sizes(heapBytes / 10, heapBytes / 8, heapBytes / 4, REQUESTS_MAX / 2);
+        }
+
+        /** The own share of connections: three eighths of a heap, which leaves 15 % to the store and the garbage collector. */
+        long connectionBytes() {
+            return responseBytes + responseBytes / 2;
         }
     }
 
@@ -79,6 +86,11 @@ public final class Budget {
                     };
             pools.put(resource, new Pool(capacity, stall, later));
         }
+        connections = new ConnectionHeap(
+                sizes.connectionBytes(),
+                Stream.of(Resource.RESPONSE_BYTES, Resource.REQUEST_BYTES, Resource.SESSION_BYTES)
+                        .map(pools::get)
+                        .toList());
         defaultAccount = newAccount(sizes.defaultRequests());
         peers = newAccount(Long.MAX_VALUE);
         anonymous = newAccount(KEYSPACE_REQUESTS_MAX);
@@ -87,6 +99,10 @@ public final class Budget {
     /** A budget with the default sizes for the heap of this process. */
     public static Budget ofHeap() {
         return new Budget(Sizes.ofHeap(Runtime.getRuntime().maxMemory()));
+    }
+
+    public ConnectionHeap connections() {
+        return connections;
     }
 
     /** The account of the keyspace {@code default}, which includes all clients of the HTTP API. */

@@ -45,6 +45,9 @@ final class Pool {
     private final Lane large = new Lane();
     private final Map<Reservation, Runnable> evictable = new HashMap<>();
 
+    /** The part of the capacity that the {@link ConnectionHeap} uses. */
+    private long lent;
+
     private long reserved;
     /** The sum of what the accounts hold, each counted up to {@link #little}. */
     private long reservedLittle;
@@ -182,17 +185,18 @@ final class Pool {
         if (share.held + amount > share.max) {
             return false;
         }
-        long free = capacity - reserved;
+        long size = capacity - lent;
+        long free = size - reserved;
         if (reservation.amount + amount <= Budget.SMALL_BYTES) {
             // An account that holds little is served even when others have overdrawn the pool.
             return share.held < little
-                    ? free >= amount || reservedLittle + amount <= capacity / SMALL_HEADROOM_DIVISOR
-                    : free - amount >= (capacity + share.held) / SMALL_HEADROOM_DIVISOR;
+                    ? free >= amount || reservedLittle + amount <= size / SMALL_HEADROOM_DIVISOR
+                    : free - amount >= (size + share.held) / SMALL_HEADROOM_DIVISOR;
         }
-        long smallOnly = capacity / SMALL_ONLY_DIVISOR;
+        long smallOnly = size / SMALL_ONLY_DIVISOR;
         // The second case lets an amount of any size through, alone: a pool that is set too small slows requests down.
         return free - amount >= smallOnly + share.held / LARGE_HEADROOM_DIVISOR
-                || (amount > capacity / 2 && reserved <= smallOnly / 2);
+                || (amount > size / 2 && reserved <= smallOnly / 2 && (lent == 0 || amount <= size));
     }
 
     private void add(Reservation reservation, long difference) {
@@ -245,7 +249,7 @@ final class Pool {
     void resize(Reservation reservation, long amount) {
         synchronized (this) {
             add(reservation, reservation.isClosed ? 0 : amount - reservation.amount);
-            if (reserved > capacity) {
+            if (reserved > capacity - lent) {
                 scheduleCheck();
             }
             if (!hasWaiters()) {
@@ -292,6 +296,38 @@ final class Pool {
         add(reservation, amount);
     }
 
+    // ---- Lending
+
+    long lendable() {
+        return capacity / 3 * 2;
+    }
+
+    /** Shrinks the pool by an amount that no reservation holds or waits for. */
+    synchronized boolean tryLend(long amount) {
+        if (lent + amount > lendable()) {
+            return false;
+        }
+        long size = capacity - lent - amount;
+        boolean isSpare = !hasWaiters() && reserved <= size - size / SMALL_ONLY_DIVISOR;
+        if (isSpare) {
+            lent += amount;
+        } else {
+            scheduleCheck();
+        }
+        return isSpare;
+    }
+
+    /** Undoes {@link #tryLend} for up to an amount. Returns how much the pool has grown. */
+    long takeBack(long amount) {
+        long taken;
+        synchronized (this) {
+            taken = Math.min(lent, amount);
+            lent -= taken;
+        }
+        grant();
+        return taken;
+    }
+
     // ---- Eviction
 
     synchronized void watch(Reservation reservation, Runnable evict) {
@@ -321,7 +357,7 @@ final class Pool {
             });
             evicted += evictions.size();
             isCheckScheduled = false;
-            if (hasWaiters() || reserved > capacity) {
+            if (hasWaiters() || reserved > capacity - lent) {
                 scheduleCheck();
             }
         }

@@ -191,4 +191,19 @@ class BudgetTest {
         assertThat(budget.reserved(RESPONSE_BYTES)).isZero();
         assertThat(budget.waiting(RESPONSE_BYTES)).isZero();
     }
+
+    @Test
+    void aDeletedKeyspaceLosesItsAccountsAndItsReservationsStillCount() {
+        Account forwarded = budget.peers(1);
+        Reservation open = greedy.tryReserve(RESPONSE_BYTES, MIB).orElseThrow();
+
+        budget.forget(keyspace -> keyspace == 1);
+
+        assertThat(budget.account(1)).isNotSameAs(greedy);
+        assertThat(budget.peers(1)).isNotSameAs(forwarded);
+        assertThat(budget.account(2)).isSameAs(other);
+        assertThat(budget.reserved(RESPONSE_BYTES)).isEqualTo(MIB);
+        open.close();
+        assertThat(budget.reserved(RESPONSE_BYTES)).isZero();
+    }
 }

@@ -3,23 +3,30 @@ package dev.ashlar.etcd.http;
 import java.util.Arrays;
 
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
+
+import dev.ashlar.common.memory.Account;
 
 import static io.netty.handler.codec.http2.Http2Flags.ACK;
 import static io.netty.handler.codec.http2.Http2Flags.END_HEADERS;
 import static io.netty.handler.codec.http2.Http2Flags.END_STREAM;
 
 /**
- * Writer of a connection's frames. All frames of one round of the event loop leave in one system call.
+ * Writer of a connection's frames. All frames of one round of the event loop leave in one system call. Between rounds the
+ * writer holds no buffer.
  */
 final class FrameWriter {
     /** Limit for the payload of a frame in both directions: the one that every peer must accept. */
     static final int PAYLOAD_BYTES_MAX = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
     private static final int FIRST_BYTES = 1 << 10;
+    private static final byte[] NONE = {};
+    /** The largest free buffer of each event loop, so that a busy connection does not allocate one in each round. */
+    private static final ThreadLocal<byte[]> SPARE = ThreadLocal.withInitial(() -> NONE);
     /** Size from which frames leave at once. With one more frame it stays below the channel's high water mark of 64 KiB. */
     private static final int GATHERED_BYTES_MAX = 46 << 10;
     /** A longer payload goes to the channel as a buffer of its own, which saves a copy. */
@@ -29,7 +36,7 @@ final class FrameWriter {
 
     private final ChannelHandlerContext context;
     private final Runnable flush = this::flushWhenDue;
-    private byte[] bytes = new byte[FIRST_BYTES];
+    private byte[] bytes = NONE;
     private int size;
     /** Bytes that the channel has, and that are not flushed yet. */
     private int writtenBytes;
@@ -39,10 +46,18 @@ final class FrameWriter {
     /** Position of that frame in {@link #bytes}. */
     private int openFrame;
 
+    /** The last write that is not flushed yet; null for none. */
+    private ChannelFuture lastWrite;
+    /** The account of the last DATA frame. */
+    private Account payer;
+    /** Flushed frames that the socket has not taken; null until there are any. */
+    private Unsent unsent;
+
     private boolean isFlushDue;
     private boolean hasSentHeaders;
 
-    FrameWriter(ChannelHandlerContext context) {
+    FrameWriter(ChannelHandlerContext context, Account anonymous) {
+        this.payer = anonymous;
         this.context = context;
     }
 
@@ -92,7 +107,8 @@ final class FrameWriter {
     }
 
     /** The data must not be changed afterwards. */
-    void data(int stream, byte[] data, int from, int length) {
+    void data(int stream, Account account, byte[] data, int from, int length) {
+        payer = account;
         if (length <= COPIED_BYTES_MAX) {
             if (!extend(stream, length)) {
                 head(length, Http2FrameTypes.DATA, 0, stream);
@@ -104,7 +120,7 @@ final class FrameWriter {
         }
         head(length, 0, Http2FrameTypes.DATA, 0, stream);
         writeGathered();
-        var unused = context.write(Unpooled.wrappedBuffer(data, from, length));
+        lastWrite = context.write(Unpooled.wrappedBuffer(data, from, length));
         writtenBytes += length;
         flushLater();
     }
@@ -122,8 +138,12 @@ final class FrameWriter {
     }
 
     private void makeRoom(int length) {
+        if (bytes.length == 0) {
+            bytes = SPARE.get();
+            SPARE.set(NONE);
+        }
         if (size + length > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(size + length, 2 * bytes.length));
+            bytes = Arrays.copyOf(bytes, Math.max(size + length, Math.max(FIRST_BYTES, 2 * bytes.length)));
         }
     }
 
@@ -171,15 +191,43 @@ final class FrameWriter {
     private void flushWhenDue() {
         isFlushDue = false;
         flush();
+        if (size == 0) { // Otherwise the flush has caused new frames, and another one is due.
+            if (bytes.length > SPARE.get().length) {
+                SPARE.set(bytes);
+            }
+            bytes = NONE;
+        }
     }
 
     /** Sends the gathered frames. */
     void flush() {
         writeGathered();
         if (writtenBytes > 0) {
+            int length = writtenBytes;
+            ChannelFuture sent = lastWrite;
             writtenBytes = 0;
+            lastWrite = null;
             context.flush();
+            if (sent != null && !sent.isDone()) {
+                holdUntil(sent, length + Unsent.PART_OVERHEAD_BYTES);
+            }
         }
+    }
+
+    private void holdUntil(ChannelFuture sent, int length) {
+        if (unsent == null || unsent.isEmpty()) {
+            unsent = new Unsent(payer, () -> HttpPort.abort(context.channel()));
+        }
+        unsent.add(length);
+        var unused = sent.addListener(_ -> {
+            unsent.progressed();
+            unsent.remove(length);
+        });
+    }
+
+    /** Size of the buffer that the writer holds. */
+    int bufferBytes() {
+        return bytes.length;
     }
 
     private void writeGathered() {
@@ -188,7 +236,7 @@ final class FrameWriter {
             size = 0;
             openStream = 0;
             writtenBytes += length;
-            var unused = context.write(context.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
+            lastWrite = context.write(context.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
         }
     }
 }

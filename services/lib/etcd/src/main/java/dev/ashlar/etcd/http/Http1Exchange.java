@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -216,12 +215,8 @@ final class Http1Exchange implements Exchange {
         }
     }
 
-    /** Closes the socket at once, from any thread. The handlers of Vert.x and of TLS would first wait for the client to read. */
     private void abort() {
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        if (first != null) {
-            var unused = first.close();
-        }
+        HttpPort.abort(channel);
     }
 
     @Override

@@ -21,10 +21,12 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.util.AsciiString;
 import io.netty.util.collection.IntObjectHashMap;
 import io.netty.util.collection.IntObjectMap;
 
 import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.ConnectionHeap;
 
 import static io.netty.handler.codec.http2.Http2Error.ENHANCE_YOUR_CALM;
 import static io.netty.handler.codec.http2.Http2Error.FLOW_CONTROL_ERROR;
@@ -40,6 +42,7 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  *       streams wait for room, new ones get a small initial window, so that thousands can wait in little memory.
  *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
  *   <li>Nothing is read from a client that does not read. A client with too many streams is refused further ones.
+ *   <li>Streams and partial frames count in the {@link ConnectionHeap}. A stream without room is refused.
  *   <li>Frames of streams that have ended are dropped: the client may have sent them before it knew.
  *   <li>A client that breaks the protocol, or cancels streams in masses, loses the connection.
  * </ol>
@@ -65,6 +68,21 @@ final class Http2Connection extends ByteToMessageDecoder {
     /** Time in which a client may cancel {@link #STREAMS_MAX} streams. */
     private static final long RESETS_NANOS = 30_000_000_000L;
 
+    /**
+     * Size of the HPACK table that clients are asked to keep to. Each gRPC call adds its timeout, so the default of 4 KiB fills
+     * with entries that take three times as much heap. The size is not enforced, since not every client confirms it.
+     */
+    private static final int HEADER_TABLE_BYTES = 1 << 10;
+
+    /** Heap of that table when it is full. */
+    private static final int HEADER_TABLE_HEAP_BYTES = 3 << 10;
+
+    /** Heap of this class and its parts, beyond that of an HTTP/1.1 connection. */
+    private static final int OBJECT_BYTES = 1_500;
+
+    /** Tables for up to so many streams are not worth shrinking. */
+    private static final int FEW_STREAMS = 32;
+
     /** In place of a content length. */
     private static final long UNDECLARED = -1;
 
@@ -77,13 +95,19 @@ final class Http2Connection extends ByteToMessageDecoder {
     private final DefaultHttp2FrameReader reader =
             new DefaultHttp2FrameReader(new DefaultHttp2HeadersDecoder(true, HEADERS_BYTES_MAX));
     private final Listener listener = new Listener();
-    private final IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
+    private final ConnectionHeap.Charge heap;
+    private IntObjectMap<Http2Stream> streams = new IntObjectHashMap<>();
     /** For each request with a {@code content-length}, the bytes of its body that are still to come. */
-    private final IntObjectMap<Long> missingBytes = new IntObjectHashMap<>();
+    private IntObjectMap<Long> missingBytes = new IntObjectHashMap<>();
 
     private ChannelHandlerContext context;
     private FrameWriter frames;
     private Outbox outbox;
+
+    /** Most streams that were open since the tables were shrunk. */
+    private int peakStreams;
+    /** Size of the buffer that holds a partial frame. */
+    private int inputBytes;
 
     private int lastStream;
     /** The last stream in the first GOAWAY. A second one must not name a higher stream (RFC 9113, section 6.8). */
@@ -115,14 +139,18 @@ final class Http2Connection extends ByteToMessageDecoder {
         this.origins = origins;
         this.budget = budget;
         this.handler = handler;
+        this.heap = budget.connections().newCharge();
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext added) {
         context = added;
-        frames = new FrameWriter(added);
+        frames = new FrameWriter(added, budget.anonymous());
         outbox = new Outbox(added.channel());
+        heap.add(OBJECT_BYTES);
+        var unused = added.channel().closeFuture().addListener(_ -> heap.close());
         frames.settings(
+                Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE, HEADER_TABLE_BYTES,
                 Http2CodecUtil.SETTINGS_MAX_CONCURRENT_STREAMS, STREAMS_MAX,
                 Http2CodecUtil.SETTINGS_INITIAL_WINDOW_SIZE, STREAM_WINDOW_BYTES,
                 Http2CodecUtil.SETTINGS_MAX_HEADER_LIST_SIZE, HEADERS_BYTES_MAX);
@@ -235,6 +263,12 @@ final class Http2Connection extends ByteToMessageDecoder {
     public void channelReadComplete(ChannelHandlerContext ignored) {
         // The inherited method would ask for more bytes while nothing shall be read.
         discardSomeReadBytes();
+        int capacity = internalBuffer().capacity();
+        if (heap.tryAdd(capacity - inputBytes)) {
+            inputBytes = capacity;
+        } else {
+            fail(ENHANCE_YOUR_CALM);
+        }
     }
 
     @Override
@@ -263,10 +297,23 @@ final class Http2Connection extends ByteToMessageDecoder {
         frames.goAway(lastPromised, error);
     }
 
-    void closed(int id) {
+    void closed(int id, int heapBytes) {
+        heap.add(-heapBytes);
         missingBytes.remove(id);
         streams.remove(id);
+        if (peakStreams > FEW_STREAMS && streams.size() <= peakStreams / 8) {
+            peakStreams = streams.size();
+            streams = shrunk(streams);
+            missingBytes = shrunk(missingBytes);
+            outbox.shrink();
+        }
         closeWhenDrained();
+    }
+
+    private static <T> IntObjectMap<T> shrunk(IntObjectMap<T> table) {
+        IntObjectMap<T> copy = new IntObjectHashMap<>();
+        copy.putAll(table);
+        return copy;
     }
 
     private void closeWhenDrained() {
@@ -335,16 +382,21 @@ final class Http2Connection extends ByteToMessageDecoder {
 
         private void open(int id, Http2Headers headers, boolean last) {
             long length = contentLength(headers);
+            int heapBytes = Http2Stream.heapBytes(headers);
             if (isDraining || streams.size() >= STREAMS_MAX) {
                 lastStream = id;
                 frames.reset(id, REFUSED_STREAM);
             } else if (isIncomplete(headers) || length == INVALID || (last && length > 0)) {
                 refuse(id, PROTOCOL_ERROR);
+            } else if (!heap.tryAdd(heapBytes + (origin == null ? HEADER_TABLE_HEAP_BYTES : 0))) {
+                lastStream = id;
+                frames.reset(id, REFUSED_STREAM);
             } else {
                 lastStream = id;
                 Http2Stream stream =
-                        new Http2Stream(Http2Connection.this, id, headers, originOf(headers), streamWindow);
+                        new Http2Stream(Http2Connection.this, id, headers, originOf(headers), streamWindow, heapBytes);
                 streams.put(id, stream);
+                peakStreams = Math.max(peakStreams, streams.size());
                 if (length != UNDECLARED) {
                     missingBytes.put(id, Long.valueOf(length));
                 }
@@ -389,7 +441,7 @@ final class Http2Connection extends ByteToMessageDecoder {
         private Origin originOf(Http2Headers headers) {
             CharSequence named = headers.authority();
             CharSequence used = named == null ? headers.get("host", "") : named;
-            if (used != authority) { // HPACK gives the same object again.
+            if (!AsciiString.contentEquals(used, authority)) {
                 authority = used;
                 origin = origins.apply(used.toString());
             }

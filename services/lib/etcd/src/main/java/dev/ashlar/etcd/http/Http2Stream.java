@@ -2,6 +2,7 @@ package dev.ashlar.etcd.http;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,6 +28,11 @@ public final class Http2Stream implements Exchange {
     /** Least credit that is worth a frame. */
     static final int CREDIT_BYTES = Http2Connection.STREAM_WINDOW_BYTES / 2;
 
+    /** The stream, its call and its service, measured without compressed references. */
+    private static final int OBJECT_BYTES = 1_700;
+
+    private static final int HEADER_BYTES = 128;
+
     private static final Runnable NOTHING = () -> {};
 
     /** A part of the response that waits for the client, and the bytes that it has reserved. */
@@ -36,6 +42,7 @@ public final class Http2Stream implements Exchange {
     private final FrameWriter frames;
     private final Outbox outbox;
     private final int id;
+    private final int heapBytes;
     private final Http2Headers headers;
     private final Origin origin;
     private final BodyMemory bodyMemory;
@@ -61,7 +68,8 @@ public final class Http2Stream implements Exchange {
     private boolean isEnded;
     private boolean isClosed;
 
-    Http2Stream(Http2Connection connection, int id, Http2Headers headers, Origin origin, int window) {
+    Http2Stream(Http2Connection connection, int id, Http2Headers headers, Origin origin, int window, int heapBytes) {
+        this.heapBytes = heapBytes;
         this.connection = connection;
         this.frames = connection.frames();
         this.outbox = connection.outbox();
@@ -74,6 +82,17 @@ public final class Http2Stream implements Exchange {
         this.inbox = new Inbox(bodyMemory);
         // With this code the call does not look refused, and etcd's client begins a watch again.
         this.memory = new Unsent(account, () -> evict(Http2Error.INTERNAL_ERROR));
+    }
+
+    /** Heap of an open stream with these headers, without its bodies. */
+    static int heapBytes(Http2Headers headers) {
+        int bytes = OBJECT_BYTES;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes += HEADER_BYTES
+                    + header.getKey().length()
+                    + 2 * header.getValue().length();
+        }
+        return bytes;
     }
 
     private void evict(Http2Error error) {
@@ -290,7 +309,7 @@ public final class Http2Stream implements Exchange {
         int length = outbox.take(Math.min(window, part.remaining()));
         if (length > 0) {
             window -= length;
-            frames.data(id, part.array(), part.arrayOffset() + part.position(), length);
+            frames.data(id, account, part.array(), part.arrayOffset() + part.position(), length);
             part.position(part.position() + length);
         }
         return length;
@@ -399,7 +418,7 @@ public final class Http2Stream implements Exchange {
                 release(unsent.remove());
             }
             outbox.forget(this);
-            connection.closed(id);
+            connection.closed(id, heapBytes);
             gone.complete();
         }
     }

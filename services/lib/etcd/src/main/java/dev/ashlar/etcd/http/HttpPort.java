@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -63,6 +64,14 @@ public final class HttpPort {
     public void drain() {
         isDraining = true;
         List.copyOf(connections).forEach(Http2Connection::drain);
+    }
+
+    /** Closes a socket at once, from any thread. The handlers of Vert.x and of TLS would first wait for the client to read. */
+    static void abort(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null) {
+            var unused = first.close();
+        }
     }
 
     /** Reader of a connection's first bytes. It leaves when they have told the protocol. */

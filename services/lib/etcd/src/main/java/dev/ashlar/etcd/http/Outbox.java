@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
  */
 final class Outbox {
     private final Channel channel;
-    private final SequencedSet<Http2Stream> waiting = new LinkedHashSet<>();
+    private SequencedSet<Http2Stream> waiting = new LinkedHashSet<>();
     private long window = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     private long queuedBytes;
 
@@ -52,6 +52,11 @@ final class Outbox {
         if (!waiting.isEmpty()) {
             waiting.remove(stream);
         }
+    }
+
+    /** Frees the room of streams that have ended. */
+    void shrink() {
+        waiting = new LinkedHashSet<>(waiting);
     }
 
     /** Sends what there is room for. */

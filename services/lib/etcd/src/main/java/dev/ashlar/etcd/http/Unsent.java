@@ -33,6 +33,10 @@ final class Unsent {
         }
     }
 
+    boolean isEmpty() {
+        return held.amount() == 0;
+    }
+
     void add(long bytes) {
         if (held.amount() == 0) {
             held.evictWhenStalled(evict);

@@ -12,6 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.net.HostAndPort;
@@ -538,5 +540,68 @@ class Http2ConnectionTest {
             var unused = damaged.server.close();
             assertThat(damaged.streams).allMatch(stream -> stream.gone().isComplete());
         }
+    }
+
+    /** Regression: each connection kept up to 100 KiB, and 3,000 quiet clients exhausted the heap. */
+    @Test
+    void aQuietConnectionHoldsNothingOfAnEarlierBurst() {
+        client.open(1);
+        long quiet = budget.connections().usedBytes();
+        for (int id = 3; id <= 201; id += 2) {
+            client.open(id);
+        }
+        assertThat(budget.connections().usedBytes()).isGreaterThan(quiet + 100 * 2_000);
+
+        client.streams.subList(1, 101).forEach(stream -> stream.answer(200, "text/plain", bytes(600)));
+        client.received();
+
+        assertThat(client.connection.frames().bufferBytes()).isZero();
+        assertThat(budget.connections().usedBytes()).isEqualTo(quiet);
+        var unused = client.server.close();
+        assertThat(client.streams.getFirst().gone().isComplete()).isTrue();
+        assertThat(budget.connections().usedBytes()).isZero();
+    }
+
+    @Test
+    void aStreamWithoutMemoryIsRefusedAndTheConnectionGoesOn() {
+        try (var others = budget.connections().newCharge()) {
+            others.add(budget.connections().maxBytes());
+
+            assertThat(client.headers(1, FrameClient.request(), true).send().received())
+                    .containsExactly("1 reset REFUSED_STREAM");
+        }
+
+        assertThat(client.streams).isEmpty();
+        assertThat(client.open(3).path()).isEqualTo("/call");
+    }
+
+    @Test
+    void aPartialFrameCountsUntilItIsWhole() {
+        client.headers(1, FrameClient.request(), false).send();
+        long before = budget.connections().usedBytes();
+        byte[] frame = client.data(1, bytes(16_000), 0, false).bytes();
+
+        client.server.writeInbound(Unpooled.copiedBuffer(frame, 0, 15_000));
+        assertThat(budget.connections().usedBytes()).isEqualTo(before + 15_000);
+
+        client.server.writeInbound(Unpooled.copiedBuffer(frame, 15_000, frame.length - 15_000));
+        assertThat(budget.connections().usedBytes()).isEqualTo(before);
+    }
+
+    @Test
+    void framesCountAsResponsesUntilTheSocketTakesThem() {
+        Http2Stream stream = client.open(1);
+        stream.charge(budget.account(1), () -> {});
+        client.server.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext fullSocket) {}
+        });
+
+        stream.write(bytes(30_000));
+        client.received();
+        assertThat(budget.account(1).reserved(Resource.RESPONSE_BYTES)).isGreaterThan(30_000);
+
+        client.server.pipeline().firstContext().flush();
+        assertThat(budget.reserved(Resource.RESPONSE_BYTES)).isZero();
     }
 }

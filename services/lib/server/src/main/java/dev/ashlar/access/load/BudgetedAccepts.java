@@ -2,12 +2,16 @@ package dev.ashlar.access.load;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AttributeKey;
+
+import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
  * Applies the {@link ConnectionBudget} to a listening socket. It decides on the accepting thread, because refused
@@ -17,9 +21,21 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
     private static final AttributeKey<Accepted> ACCEPTED = AttributeKey.valueOf("ashlar-accepted");
 
     private final ConnectionBudget budget;
+    private final Supplier<ConnectionHeap> heap;
 
-    BudgetedAccepts(ConnectionBudget budget) {
+    BudgetedAccepts(ConnectionBudget budget, Supplier<ConnectionHeap> heap) {
         this.budget = budget;
+        this.heap = heap;
+    }
+
+    /** The cost of a connection; empty unless it was accepted on a TCP port. */
+    static Optional<ConnectionCost> costOf(Channel channel) {
+        return Optional.ofNullable(channel.attr(ACCEPTED).get()).map(Accepted::cost);
+    }
+
+    /** Closes a connection, from any thread. Bypasses the handlers, since TLS and HTTP/2 would wait for the client first. */
+    static void abort(Channel channel) {
+        channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 
     /** Records that a connection has received bytes. */
@@ -35,29 +51,37 @@ final class BudgetedAccepts extends ChannelInboundHandlerAdapter {
         if (message instanceof Channel channel
                 && channel.remoteAddress() instanceof InetSocketAddress remote
                 && context.channel().localAddress() instanceof InetSocketAddress local) {
-            Accepted accepted =
-                    new Accepted(channel, local.getPort(), remote.getAddress(), new AtomicLong(System.nanoTime()));
-            if (!budget.admit(accepted)) {
+            ConnectionCost cost = new ConnectionCost(channel, heap.get());
+            Accepted accepted = new Accepted(
+                    channel, local.getPort(), remote.getAddress(), new AtomicLong(System.nanoTime()), cost);
+            boolean hasMemory = cost.tryAdmit();
+            if (!budget.admit(accepted, hasMemory)) {
+                cost.closed();
                 channel.unsafe().closeForcibly(); // It has no event loop yet.
                 return;
             }
+            if (!hasMemory) {
+                cost.admitToOverflow();
+            }
             channel.attr(ACCEPTED).set(accepted);
-            channel.closeFuture().addListener(_ -> budget.closed(accepted));
+            channel.closeFuture().addListener(_ -> {
+                cost.closed();
+                budget.closed(accepted);
+            });
         }
         context.fireChannelRead(message);
     }
 
-    private record Accepted(Channel channel, int port, InetAddress address, AtomicLong readNanos)
+    private record Accepted(Channel channel, int port, InetAddress address, AtomicLong readNanos, ConnectionCost cost)
             implements ConnectionBudget.Connection {
         @Override
         public long activeNanos() {
             return readNanos.get();
         }
 
-        /** Bypasses the handlers, since TLS and HTTP/2 would wait for the client before they close. */
         @Override
         public void evict() {
-            channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+            abort(channel);
         }
     }
 }

@@ -14,10 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits incoming connections, so that they never take the file descriptors that the process itself needs (S8).
+ * Admits incoming connections, so that they never take the file descriptors or the memory that the process itself needs (S8).
  *
  * <ol>
- *   <li>A connection is admitted while more than the {@linkplain Descriptors#reserve reserve} is free, and then stays.
+ *   <li>A connection is admitted while it has memory and more than the {@linkplain Descriptors#reserve reserve} is free.
+ *       It then stays.
  *   <li>Further connections enter a small overflow pool of their port. So a leak on one port leaves the others open.
  *   <li>In a full pool, a new connection replaces one that is idle, or one of an address with many more connections.
  *       So peers also get through on the port that they share with clients. Otherwise the new connection is refused.
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
 final class ConnectionBudget {
     /** Longer than the pause between two heartbeats of a store. */
     static final long IDLE_NANOS = 2_000_000_000L;
+
+    /** Largest overflow pool while memory is short. The pools of all ports fit the headroom that new connections leave. */
+    private static final int POOL_WITHOUT_MEMORY = 96;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionBudget.class);
     private static final long MEASURE_EVERY_NANOS = 1_000_000_000L;
@@ -72,11 +76,12 @@ final class ConnectionBudget {
     }
 
     /** Whether a new connection may stay. If so, {@link #closed} must follow. */
-    synchronized boolean admit(Connection connection) {
-        if (isExhausted()) {
-            warn();
+    synchronized boolean admit(Connection connection, boolean hasMemory) {
+        if (isExhausted() || !hasMemory) {
+            warn(hasMemory);
+            int size = hasMemory ? descriptors.poolSize() : Math.min(descriptors.poolSize(), POOL_WITHOUT_MEMORY);
             Set<Connection> pool = overflowByPort.computeIfAbsent(connection.port(), _ -> new HashSet<>());
-            if (pool.size() >= descriptors.poolSize() && !evictFor(connection, pool)) {
+            if (pool.size() >= size && !evictFor(connection, pool, size)) {
                 return false;
             }
             pool.add(connection);
@@ -88,12 +93,12 @@ final class ConnectionBudget {
         return true;
     }
 
-    private boolean evictFor(Connection newcomer, Set<Connection> pool) {
-        if (closing.size() >= descriptors.poolSize()) {
+    private boolean evictFor(Connection newcomer, Set<Connection> pool, int size) {
+        if (closing.size() >= size) {
             return false;
         }
         long now = clock.getAsLong();
-        int many = byAddress.getOrDefault(newcomer.address(), 0) + descriptors.poolSize();
+        int many = byAddress.getOrDefault(newcomer.address(), 0) + size;
         Optional<Connection> victim = pool.stream()
                 .filter(other -> now - other.activeNanos() >= IDLE_NANOS || byAddress.get(other.address()) > many)
                 .max(Comparator.comparingLong(other -> now - other.activeNanos()));
@@ -135,19 +140,20 @@ final class ConnectionBudget {
         }
     }
 
-    private void warn() {
+    private void warn(boolean hasMemory) {
         long now = clock.getAsLong();
         if (now - loggedNanos >= LOG_EVERY_NANOS) {
             loggedNanos = now;
             LOG.warn(
-                    "The limit of {} open files leaves no room for more than {} connections, so new ones may be closed."
-                            + " Most come from {}: check that client for a leak, or raise the limit (ulimit -n)",
-                    descriptors.limit(),
+                    "The limit of {} leaves no room for more than {} connections, so new ones may be closed."
+                            + " Most come from {}: check that client for a leak, or raise the limit ({})",
+                    hasMemory ? descriptors.limit() + " open files" : "memory",
                     connections,
                     byAddress.entrySet().stream()
                             .max(Map.Entry.comparingByValue())
                             .map(most -> most.getKey().getHostAddress())
-                            .orElse("no address"));
+                            .orElse("no address"),
+                    hasMemory ? "ulimit -n" : "of the container");
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.ashlar.access.load;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,19 +15,25 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.ssl.SslHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import dev.ashlar.common.Limits;
+import dev.ashlar.common.memory.Budget;
+import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
  * Watches every connection that a process accepts, on any port (S8).
  *
  * <ol>
- *   <li>All connections together stay within the {@link ConnectionBudget}.
+ *   <li>All connections together stay within the {@link ConnectionBudget}, and each has its {@link ConnectionCost}.
+ *   <li>The connections of {@link DeadClients} are closed.
  *   <li>An address may have so many connections to one port; a further one is closed.
  *   <li>The head of an HTTP request must be whole within ten seconds of its first byte: a client that sends it a byte
  *       at a time is closed.
@@ -51,6 +58,9 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     /** Created at run time: a native image must not keep the clock and the limits of its build. */
     private static ConnectionBudget budget;
+
+    private static ConnectionHeap heap;
+    private static DeadClients deadClients;
 
     private record Client(int port, InetAddress address) {}
 
@@ -81,6 +91,25 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
         return budget().descriptors().poolSize();
     }
 
+    /** Counts further connections in the budget of the process. Without this call, they have a budget of their own. */
+    public static synchronized void countIn(Budget memory) {
+        heap = memory.connections();
+    }
+
+    private static synchronized ConnectionHeap heap() {
+        if (heap == null) {
+            countIn(Budget.ofHeap());
+        }
+        return heap;
+    }
+
+    private static synchronized DeadClients deadClients() {
+        if (deadClients == null) {
+            deadClients = DeadClients.start();
+        }
+        return deadClients;
+    }
+
     private static synchronized ConnectionBudget budget() {
         if (budget == null) {
             budget = new ConnectionBudget(Descriptors::measure, System::nanoTime);
@@ -106,12 +135,12 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
 
     @Override
     public void postInitializeServerListenerChannel(ServerChannel listener) {
-        listener.pipeline().addFirst("ashlar-budget", new BudgetedAccepts(budget()));
+        listener.pipeline().addFirst("ashlar-budget", new BudgetedAccepts(budget(), ConnectionGuard::heap));
     }
 
     @Override
     public void postInitializeServerChildChannel(Channel channel) {
-        channel.pipeline().addFirst("ashlar-guard", new Guard());
+        channel.pipeline().addFirst("ashlar-guard", new Guard(BudgetedAccepts.costOf(channel)));
     }
 
     private boolean comes(Client client) {
@@ -137,10 +166,16 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     /** The first handler of a connection: it sees the bytes as they come. */
     private final class Guard extends ChannelInboundHandlerAdapter {
         private final Heads heads = new Heads();
+        private final Optional<ConnectionCost> cost;
+        private final DeadClients dead = deadClients();
         private boolean hasRead;
         private long bytes;
         private long bytesThen;
         private long bytesThenNanos;
+
+        Guard(Optional<ConnectionCost> cost) {
+            this.cost = cost;
+        }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
@@ -158,22 +193,29 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                     .scheduleWithFixedDelay(() -> look(context), LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
             context.channel().closeFuture().addListener(closed -> look.cancel(false));
             context.fireChannelActive();
+            DeadClients.probe(context.channel());
         }
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof ByteBuf part) {
                 if (!hasRead) {
+                    SslHandler tls = context.pipeline().get(SslHandler.class);
+                    if (tls != null && cost.isPresent() && !cost.get().startTls(tls)) {
+                        part.release();
+                        return;
+                    }
+                    if (tls != null) {
+                        // Vert.x adds the decoder after the handshake, and the same read may bring the first request.
+                        context.pipeline()
+                                .addAfter(context.pipeline().context(tls).name(), null, new FirstPlaintext());
+                    }
                     hasRead = true;
                     beforeFirstRead.accept(context, () -> heads.headSinceNanos = 0);
                 }
                 bytes += part.readableBytes();
                 BudgetedAccepts.noteRead(context.channel());
-                if (!heads.watching && context.pipeline().context(DECODER) != null) {
-                    heads.watching = true;
-                    context.pipeline().addAfter(DECODER, "ashlar-heads", heads);
-                    context.pipeline().addAfter(DECODER, "ashlar-bodies", new UnpooledBodies());
-                }
+                watchDecoder(context.pipeline());
                 if (heads.watching && !heads.inBody && heads.headSinceNanos == 0) {
                     heads.headSinceNanos = System.nanoTime() | 1; // never 0
                 }
@@ -189,7 +231,40 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
             context.fireChannelRead(message);
         }
 
+        @Override
+        public void channelReadComplete(ChannelHandlerContext context) {
+            context.fireChannelReadComplete();
+            cost.ifPresent(ConnectionCost::countInput);
+        }
+
+        private void watchDecoder(ChannelPipeline pipeline) {
+            if (!heads.watching && pipeline.context(DECODER) != null) {
+                heads.watching = true;
+                pipeline.addAfter(DECODER, "ashlar-heads", heads);
+                pipeline.addAfter(DECODER, "ashlar-bodies", new UnpooledBodies());
+                cost.ifPresent(counted -> counted.startHttp(pipeline.context(DECODER)));
+            }
+        }
+
+        private final class FirstPlaintext extends ChannelInboundHandlerAdapter {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                watchDecoder(context.pipeline());
+                context.pipeline().remove(this);
+                context.fireChannelRead(message);
+            }
+        }
+
         private void look(ChannelHandlerContext context) {
+            Channel channel = context.channel();
+            if (channel.remoteAddress() instanceof InetSocketAddress remote
+                    && channel.localAddress() instanceof InetSocketAddress local
+                    && dead.isDead(local.getPort(), remote)) {
+                channel.config().setOption(ChannelOption.SO_LINGER, 0); // Frees the kernel's buffers, too.
+                BudgetedAccepts.abort(channel);
+                return;
+            }
+            cost.ifPresent(ConnectionCost::countInput);
             if (context.pipeline().context(DECODER) == null) {
                 return; // The connection speaks another protocol.
             }

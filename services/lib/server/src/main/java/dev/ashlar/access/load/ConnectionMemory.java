@@ -1,5 +1,6 @@
 package dev.ashlar.access.load;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -32,7 +33,9 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
 
     private final List<Runnable> atEnd = new ArrayList<>(2);
     private ChannelHandlerContext context;
-    private HttpServerResponse response;
+    /** Weak, so that an idle connection does not keep its last request. */
+    private WeakReference<HttpServerResponse> response = new WeakReference<>(null);
+
     private Account account;
     /** Null while the client has received everything. */
     private Reservation unsent;
@@ -80,7 +83,7 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
     void begin(HttpServerResponse next, Account payer, boolean ofPeer) {
         end();
         isOfPeer = ofPeer;
-        response = next;
+        response = new WeakReference<>(next);
         account = payer;
         received();
     }
@@ -103,15 +106,15 @@ public final class ConnectionMemory extends ChannelDuplexHandler {
 
     /** Runs a task when the response of the current request has ended, at the latest with the next request or the connection. */
     public void atEnd(Runnable task) {
-        if (!context.channel().isActive()) {
+        HttpServerResponse own = response.get();
+        if (own == null || !context.channel().isActive()) {
             task.run();
             return;
         }
         atEnd.add(task);
-        HttpServerResponse own = response;
         // A pipelined request may begin before this handler runs.
         own.endHandler(ended -> {
-            if (response == own) {
+            if (response.refersTo(own)) {
                 end();
             }
         });

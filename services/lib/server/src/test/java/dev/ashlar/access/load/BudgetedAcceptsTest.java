@@ -20,6 +20,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.memory.Budget;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The budget on real sockets, in a process whose own files leave only the reserve. */
@@ -56,7 +58,8 @@ class BudgetedAcceptsTest {
         return new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
-                .handler(new BudgetedAccepts(new ConnectionBudget(() -> Optional.of(FEW), nowNanos::get)))
+                .handler(new BudgetedAccepts(
+                        new ConnectionBudget(() -> Optional.of(FEW), nowNanos::get), Budget.ofHeap()::connections))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {

@@ -26,6 +26,7 @@ class ConnectionBudgetTest {
     private final List<Socket> evicted = new ArrayList<>();
     private int files = 100;
     private long nowNanos;
+    private boolean hasMemory = true;
     private final ConnectionBudget budget =
             new ConnectionBudget(() -> Optional.of(new Descriptors(LIMIT, files + open.size())), () -> nowNanos);
 
@@ -86,6 +87,19 @@ class ConnectionBudgetTest {
         assertThat(budget.isExhausted()).isFalse();
     }
 
+    @Test
+    void withoutMemoryClientsAreRefusedAndPeersAndProbesGetIn() {
+        connect(API, CLIENT);
+        hasMemory = false;
+
+        leak();
+
+        assertThat(open).hasSize(1 + POOL);
+        assertThat(connect(API, PEER)).isTrue();
+        assertThat(connect(PROBES, CLIENT)).isTrue();
+        assertThat(budget.isExhausted()).as("the alarm for descriptors").isFalse();
+    }
+
     private void leak() {
         for (int i = 0; i < LIMIT; i++) {
             connect(API, CLIENT);
@@ -94,7 +108,7 @@ class ConnectionBudgetTest {
 
     private boolean connect(int port, InetAddress from) {
         Socket socket = new Socket(port, from, new AtomicLong(nowNanos), evicted::add);
-        return budget.admit(socket) && open.add(socket);
+        return budget.admit(socket, hasMemory) && open.add(socket);
     }
 
     private record Socket(int port, InetAddress address, AtomicLong readNanos, Consumer<Socket> whenEvicted)

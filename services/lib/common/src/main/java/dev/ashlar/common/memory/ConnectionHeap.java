@@ -1,0 +1,133 @@
+package dev.ashlar.common.memory;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The heap that accepted connections hold beside the bodies of requests and responses: their handlers, TLS state, headers, open
+ * streams and partial input. A connection may serve many keyspaces, so it belongs to no {@link Account}.
+ *
+ * <ol>
+ *   <li>Connections have a share of their own, which full pools do not reduce. Beyond it they borrow up to two thirds of each
+ *       pool of bytes, while that pool has the room.
+ *   <li>New connections are refused first, then the growth of large ones. So the clients that are connected go on.
+ * </ol>
+ *
+ * <p>Thread-safe, and lock-free unless the loan changes.
+ */
+public final class ConnectionHeap {
+    /** A large connection leaves this part of the own share free, and a new one twice as much. */
+    private static final int HEADROOM_DIVISOR = 24;
+
+    private final long ownBytes;
+    private final long headroomBytes;
+    private final List<Pool> lenders;
+    private final AtomicLong usedBytes = new AtomicLong();
+    private final LongAdder refused = new LongAdder();
+    /** Written under the lock. */
+    private volatile long borrowedBytes;
+
+    /** @param lenders in the order in which they are asked */
+    ConnectionHeap(long ownBytes, List<Pool> lenders) {
+        this.ownBytes = ownBytes;
+        this.headroomBytes = ownBytes / HEADROOM_DIVISOR;
+        this.lenders = lenders;
+    }
+
+    /** What one connection holds. Belongs to one thread at a time. */
+    public final class Charge implements AutoCloseable {
+        private long bytes;
+        private boolean isClosed;
+
+        private Charge() {}
+
+        /** Adds memory that stays as long as the connection, if there is room for a new connection. */
+        public boolean tryAdmit(long more) {
+            return tryAdd(more, 2 * headroomBytes);
+        }
+
+        /** Adds memory if there is room. A negative amount always succeeds. */
+        public boolean tryAdd(long more) {
+            return tryAdd(more, bytes + more > Budget.SMALL_BYTES ? headroomBytes : 0);
+        }
+
+        private boolean tryAdd(long more, long leftFree) {
+            if (more > 0 && !hasRoom(more + leftFree)) {
+                refused.increment();
+                return false;
+            }
+            add(more);
+            return true;
+        }
+
+        /** Adds memory that has another bound, or gives memory back. Does nothing after {@link #close}. */
+        public void add(long difference) {
+            if (difference != 0 && !isClosed) {
+                bytes += difference;
+                usedBytes.addAndGet(difference);
+                if (surplus() > 0) {
+                    repay();
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            add(-bytes);
+            isClosed = true;
+        }
+    }
+
+    /** A charge that holds nothing yet. */
+    public Charge newCharge() {
+        return new Charge();
+    }
+
+    private boolean hasRoom(long bytes) {
+        return missing(bytes) <= 0 || borrow(bytes);
+    }
+
+    private long missing(long bytes) {
+        return usedBytes.get() + bytes - ownBytes - borrowedBytes;
+    }
+
+    private synchronized boolean borrow(long bytes) {
+        long missing = missing(bytes);
+        if (missing > 0 && lenders.stream().anyMatch(pool -> pool.tryLend(missing))) {
+            borrowedBytes += missing;
+            return true;
+        }
+        return missing <= 0;
+    }
+
+    /** The part of the loan that is needed neither by the connections nor as headroom. */
+    private long surplus() {
+        return Math.min(borrowedBytes, -missing(2 * headroomBytes));
+    }
+
+    private void repay() {
+        long surplus;
+        synchronized (this) {
+            surplus = Math.max(0, surplus());
+            borrowedBytes -= surplus;
+        }
+        for (Pool pool : lenders.reversed()) {
+            surplus -= pool.takeBack(surplus);
+        }
+    }
+
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /** The own share with the largest loan. */
+    public long maxBytes() {
+        return ownBytes + lenders.stream().mapToLong(Pool::lendable).sum();
+    }
+
+    /** How often a connection found no room, since the start. */
+    public long refused() {
+        return refused.sum();
+    }
+}
