@@ -95,6 +95,29 @@ class CommandUnderLockTest {
         assertThat(store.owner()).isEmpty();
     }
 
+    /** Regression: with a short TTL, the first store used up the whole time of each renewal. */
+    @Test
+    void aShortLockIsHeldWhileTheFirstStoreIsFrozen() {
+        try (LockingStore frozen = new LockingStore()) {
+            frozen.fallSilent();
+
+            Ran ran = Ran.ashlar(
+                    "lock",
+                    "l",
+                    "-e",
+                    frozen.url() + "," + store.url(),
+                    "--ttl",
+                    "6s",
+                    "--timeout",
+                    "5s",
+                    "--",
+                    "true");
+
+            assertThat(ran.exit()).as(ran.err()).isZero();
+            assertThat(store.owner()).isEmpty();
+        }
+    }
+
     /** Regression: the command ran on after its lock had expired and another process held it. */
     @Test
     void itEndsBeforeTheLockDoesWhenNoStoreAnswers() throws Exception {

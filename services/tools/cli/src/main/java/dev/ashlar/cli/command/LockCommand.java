@@ -30,7 +30,8 @@ import dev.ashlar.common.syntax.Syntax;
  * {@code ashlar lock}: acquires, renews or releases a lock, says who holds it, or runs a command while it is held.
  */
 public final class LockCommand implements Command {
-    private static final long CALL_MS_MIN = 1_000;
+    /** Leaves time for other stores after a frozen one. */
+    private static final long CALL_MS_MIN = 5_000;
 
     private Session root;
     private String name;
@@ -167,7 +168,7 @@ public final class LockCommand implements Command {
     private int run(String who) throws InterruptedException {
         Duration time = Duration.ofMillis(ttlMs);
         // A short timeout, so that a release without a response does not hold up the exit.
-        try (AshlarClient client = root.client(Math.clamp(ttlMs / 6, CALL_MS_MIN, root.timeoutMs()))) {
+        try (AshlarClient client = root.client(Math.min(Math.max(ttlMs / 6, CALL_MS_MIN), root.timeoutMs()))) {
             // The same owner gets the lock again, with its whole TTL.
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
                     .orElseThrow(() ->
