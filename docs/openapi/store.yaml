@@ -1349,7 +1349,8 @@ paths:
           maxLength: 100
       - name: check
         in: query
-        description: Only check whether the cluster would accept the rows
+        description: "Only check whether the cluster would accept the rows; with missing,\
+          \ which keys exist"
         schema:
           $ref: "#/components/schemas/Flag"
       - name: end_leases
@@ -1363,6 +1364,20 @@ paths:
         description: Creates up to 64 missing keys in a keyspace that is in use
         schema:
           $ref: "#/components/schemas/Flag"
+      - name: count
+        in: query
+        description: "Only counts a page of keys, also in a closed keyspace. The page\
+          \ begins after the key of the first row"
+        schema:
+          $ref: "#/components/schemas/Flag"
+      - name: number
+        in: query
+        description: The number of the keyspace; a keyspace with another number counts
+          as missing
+        schema:
+          type: integer
+          maximum: 2147483647
+          minimum: 0
       requestBody:
         required: false
         content:
@@ -1373,11 +1388,28 @@ paths:
       responses:
         "200":
           description: "With missing, a line for each key: CREATED, EXISTS, LEASE_GONE\
-            \ or TOO_LARGE"
+            \ or TOO_LARGE. With count, JSON"
           content:
             text/plain:
               schema:
                 type: string
+            application/json:
+              schema:
+                type: object
+                required:
+                - keys
+                - expiring_keys
+                - last_key
+                properties:
+                  keys:
+                    type: integer
+                    format: int64
+                  expiring_keys:
+                    type: integer
+                    format: int64
+                  last_key:
+                    type: string
+                    description: In base64; empty on the last page
         "204":
           description: The rows are restored
         "400":
@@ -1404,6 +1436,8 @@ paths:
           $ref: "#/components/responses/unavailable"
         "504":
           $ref: "#/components/responses/unknown"
+        "507":
+          $ref: "#/components/responses/full"
   /v1/keyspaces/{name}/copy:
     parameters:
     - $ref: "#/components/parameters/keyspace"
@@ -3328,6 +3362,13 @@ components:
           type: integer
           format: int64
           description: Share of the apply time of all keyspaces in the last minute
+        number:
+          type: integer
+          format: int32
+          description: Identifies the keyspace and is never used again
+        cleaning:
+          type: boolean
+          description: Whether a compaction is still freeing space
     KeyspaceLimits:
       type: object
       required:
@@ -3341,6 +3382,9 @@ components:
           type: integer
           format: int64
         requests_per_s:
+          type: integer
+          format: int32
+        number:
           type: integer
           format: int32
     KeyspaceList:
@@ -3357,6 +3401,9 @@ components:
           items:
             type: string
           description: Declarations of keyspaces that cannot be read
+        keys_closed:
+          type: boolean
+          description: Present while a restore or a migration has closed /v1/kv
     PhaseChange:
       type: object
       properties:

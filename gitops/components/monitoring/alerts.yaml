@@ -159,6 +159,13 @@ spec:
           annotations:
             summary: '{{ $value }} keyspaces of etcd''s API have used 95 % of their quota: soon they take no new keys'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarRestoreUnfinished
+          expr: 'max by (namespace, keyspace) (ashlar_restore_unfinished) == 1'
+          for: 30m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The restore of the keyspace {{ $labels.keyspace }} is unfinished, so no backup can be made'
+            runbook: docs/operations/backup.md#an-interrupted-restore
         - alert: AshlarBackupOld
           # one that never succeeded is as old as its CronJob
           expr: 'time() - max by (namespace) (kube_cronjob_status_last_successful_time{cronjob="backup"} or kube_cronjob_created{cronjob="backup"}) > 2 * 86400'

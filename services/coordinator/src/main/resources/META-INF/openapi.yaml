@@ -80,6 +80,7 @@ paths:
       tags: [cluster]
       parameters:
         - {name: compact, in: query, schema: {$ref: '#/components/schemas/Flag'}, description: 'Saves a key that both APIs share once, which release 0.1.0 cannot read'}
+        - {name: exclude_keyspaces, in: query, schema: {type: string}, description: Comma-separated keyspaces that a partial backup leaves out}
       responses:
         '200':
           description: The file; a truncated body is not a valid backup

@@ -639,18 +639,21 @@ paths:
       tags: [cluster]
       parameters:
         - {name: backup, in: query, required: true, description: Identifies the backup, schema: {type: string, minLength: 1, maxLength: 100}}
-        - {name: check, in: query, description: Only check whether the cluster would accept the rows, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: check, in: query, description: 'Only check whether the cluster would accept the rows; with missing, which keys exist', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: end_leases, in: query, description: 'Ends the leases of clients that came early, and deletes their keys. Otherwise a lease refuses the restore', schema: {$ref: '#/components/schemas/Flag'}}
         - {name: missing, in: query, description: Creates up to 64 missing keys in a keyspace that is in use, schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: count, in: query, description: 'Only counts a page of keys, also in a closed keyspace. The page begins after the key of the first row', schema: {$ref: '#/components/schemas/Flag'}}
+        - {name: number, in: query, description: 'The number of the keyspace; a keyspace with another number counts as missing', schema: {type: integer, minimum: 0, maximum: 2147483647}}
       requestBody:
         required: false
         content:
           application/octet-stream: {schema: {type: string, format: binary}}
       responses:
         '200':
-          description: 'With missing, a line for each key: CREATED, EXISTS, LEASE_GONE or TOO_LARGE'
+          description: 'With missing, a line for each key: CREATED, EXISTS, LEASE_GONE or TOO_LARGE. With count, JSON'
           content:
             text/plain: {schema: {type: string}}
+            application/json: {schema: {type: object, properties: {keys: {type: integer, format: int64}, expiring_keys: {type: integer, format: int64}, last_key: {type: string, description: In base64; empty on the last page}}, required: [keys, expiring_keys, last_key]}}
         '204': {description: The rows are restored}
         '400': {$ref: '#/components/responses/invalid'}
         '401': {$ref: '#/components/responses/unauthenticated'}
@@ -664,6 +667,7 @@ paths:
         '500': {$ref: '#/components/responses/internal'}
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
   /v1/keyspaces/{name}/copy:
     parameters:
       - {$ref: '#/components/parameters/keyspace'}

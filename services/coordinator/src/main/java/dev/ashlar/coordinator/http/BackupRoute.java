@@ -15,6 +15,7 @@ import io.vertx.ext.web.Router;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
@@ -45,7 +46,9 @@ public class BackupRoute {
     private void pass(HttpServerRequest request) {
         String uri;
         try {
-            uri = QueryString.findFlag(request.query(), "compact") ? "/v1/backup?compact=true" : "/v1/backup";
+            uri = "/v1/backup?compact=" + QueryString.findFlag(request.query(), "compact")
+                    + ExcludedKeyspaces.parse(QueryString.find(request.query(), ExcludedKeyspaces.PARAMETER))
+                            .inQuery();
         } catch (ApiException invalid) {
             ProblemAnswer.send(request, invalid);
             return;

@@ -25,7 +25,7 @@ import dev.ashlar.client.http.JsonValue;
 /** A simulated store with the routes that a restore uses. It keeps keys, and can be unavailable or refuse writes. */
 public final class FakeCluster implements AutoCloseable {
     public final Map<String, String> keys = new ConcurrentSkipListMap<>();
-    /** Content type and ttl of each key that came in a batch, or in a put that creates it. */
+    /** Content type and ttl of each key that came in a batch. */
     public final Map<String, String> forms = new ConcurrentHashMap<>();
 
     public final Set<String> expiring = ConcurrentHashMap.newKeySet();
@@ -66,6 +66,11 @@ public final class FakeCluster implements AutoCloseable {
     /** Number of requests with rows that still get 504. */
     public final AtomicInteger stalledRows = new AtomicInteger();
 
+    /** As stores do from 0.5.0 on. */
+    public volatile boolean counts = true;
+    /** Number of rows of keys that are still acknowledged and dropped. */
+    public final AtomicInteger droppedRows = new AtomicInteger();
+
     public volatile int shards = 1;
     public volatile int format = 3;
 
@@ -75,6 +80,7 @@ public final class FakeCluster implements AutoCloseable {
     /** Those of {@link #writes} that came while the keys were closed. */
     public final List<String> writesWhileClosed = new CopyOnWriteArrayList<>();
 
+    private final Map<String, Integer> keyRows = new ConcurrentHashMap<>();
     private final AtomicInteger puts = new AtomicInteger();
     private final AtomicInteger requests = new AtomicInteger();
     private final HttpServer server;
@@ -136,6 +142,7 @@ public final class FakeCluster implements AutoCloseable {
                         200,
                         JsonValue.line(Map.of(
                                 "shards", Collections.nCopies(shards, Map.of("data", Map.of("format", format))))));
+            case "/v1/keyspaces" -> new Response(200, "{\"keyspaces\":[]}");
             case "/v1/batch" -> batch(sent);
             case "/v1/revision" -> written("revision");
             default ->
@@ -172,11 +179,7 @@ public final class FakeCluster implements AutoCloseable {
     private Response key(HttpExchange exchange, String key, byte[] sent) {
         if (exchange.getRequestMethod().equals("PUT")) {
             writes.add("put");
-            if (exchange.getRequestHeaders().containsKey("If-None-Match")) {
-                String query = String.valueOf(exchange.getRequestURI().getQuery());
-                String ttl = query.startsWith("ttl=") ? query.substring("ttl=".length()) : "for ever";
-                forms.put(key, exchange.getRequestHeaders().getFirst("Content-Type") + " " + ttl);
-            }
+
             return new Response(put(key, sent), "");
         }
         if (expiring.contains(key)) {
@@ -217,7 +220,14 @@ public final class FakeCluster implements AutoCloseable {
     private Response keyspace(String[] path, String query, byte[] sent) {
         String name = path[3];
         if (path.length == 4) {
-            return written(name + ": create " + query);
+            writes.add(name + ": create " + query);
+            return new Response(200, "{}");
+        }
+        if (path[4].equals("kv")) {
+            return page("");
+        }
+        if (query.contains("count=true")) {
+            return counts ? count(name, sent.length == 0) : problem(400, "invalid_argument", "'count' is unknown");
         }
         if (notFinalized.getAndDecrement() > 0) {
             return problem(409, "conflict", "finalize first");
@@ -248,9 +258,20 @@ public final class FakeCluster implements AutoCloseable {
             byte[] row = new byte[left.getInt()];
             left.get(row);
             savedRows.add(new EtcdRow(row));
+            if (new EtcdRow(row).isKey() && droppedRows.getAndDecrement() <= 0) {
+                keyRows.merge(name, 1, Integer::sum);
+            }
             rows.add(List.of("key", "auth", "lease", "revision").get((row[0] >> 3) - 1));
         }
         return written(rows.toString());
+    }
+
+    /** Two pages, so that a client has to follow the cursor. */
+    private Response count(String name, boolean isFirst) {
+        int all = keyRows.getOrDefault(name, 0) + (name.equals("default") && shards == 1 ? keys.size() : 0);
+        return new Response(
+                200,
+                JsonValue.line(isFirst ? Map.of("keys", all / 2, "last_key", "YQ==") : Map.of("keys", all - all / 2)));
     }
 
     private Response written(String what) {

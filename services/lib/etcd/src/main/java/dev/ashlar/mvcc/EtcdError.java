@@ -104,7 +104,7 @@ public enum EtcdError {
             "ashlar: users and roles take 1 MiB at most, and 16 MiB in all keyspaces; nothing was changed. Grant ranges instead of single keys"),
     RESTORING(
             Code.UNAVAILABLE,
-            "ashlar: a backup is being restored; if that was interrupted, continue with `ashlar restore --resume`"),
+            "ashlar: a backup is being restored; if that was interrupted, `ashlar status` shows how to finish it"),
     COPYING(
             Code.UNAVAILABLE,
             "ashlar: this keyspace is being migrated from etcd, and opens at the cutover; nothing was changed. If"
@@ -132,8 +132,8 @@ public enum EtcdError {
             "ashlar: the keyspace has other data, which stays as it is; delete the keyspace, or restore into a new cluster"),
     OTHER_RESTORE(
             Code.FAILED_PRECONDITION,
-            "ashlar: the keyspace has other data, of an unfinished restore of another backup; finish that with"
-                    + " `ashlar restore --resume`, delete the keyspace, or restore into a new cluster"),
+            "ashlar: the keyspace has other data, of an unfinished restore of another backup;"
+                    + " `ashlar status` shows how to finish that"),
     NO_KEYSPACE(
             Code.NOT_FOUND,
             "ashlar: there is no such keyspace. Clients choose one by the first part of the host name, and"

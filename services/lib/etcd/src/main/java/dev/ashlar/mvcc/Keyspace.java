@@ -16,6 +16,7 @@ import dev.ashlar.etcd.proto.HashKVRequest;
 import dev.ashlar.etcd.proto.HashKVResponse;
 import dev.ashlar.etcd.proto.HashResponse;
 import dev.ashlar.etcd.proto.JoinState;
+import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.etcd.proto.LeaseExpiry;
@@ -132,6 +133,19 @@ public class Keyspace {
     /** Whether the restore in progress is the copy of a running etcd. */
     public boolean isBeingCopied() {
         return counters.getRestoring() && counters.hasCopy();
+    }
+
+    /** Counts up to {@code max} keys after a key, also while a restore has closed the keyspace. */
+    public KeyCount countAfter(ByteString last, int max) throws IOException {
+        KeyCount.Builder count = KeyCount.newBuilder();
+        StepLimit limit = new StepLimit(max);
+        versions.newestIn(new KeyRange(last.concat(ZERO), ZERO), found -> {
+            count.setKeys(count.getKeys() + 1)
+                    .setExpiringKeys(count.getExpiringKeys() + (found.version().getExpiresAtMs() == 0 ? 0 : 1))
+                    .setLastKey(found.key());
+            return limit.add(found.key().size());
+        });
+        return (limit.isReached() ? count : count.clearLastKey()).build();
     }
 
     /** The keys of a copy after a key, before or after its cutover. */

@@ -13,6 +13,7 @@ import dev.ashlar.etcd.proto.AuthRow;
 import dev.ashlar.etcd.proto.AuthUserAddRequest;
 import dev.ashlar.etcd.proto.AuthUserDeleteRequest;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.LeaseGrantRequest;
 import dev.ashlar.etcd.proto.PutRequest;
@@ -262,6 +263,21 @@ class BackupsTest {
                 .setRestoration(
                         Restoration.newBuilder().addAllRows(parts.getFirst()).setBackup("two"));
         assertThatThrownBy(() -> apply(restored, other, 1)).hasMessageContaining("has other data");
+    }
+
+    @Test
+    void aClosedKeyspaceIsCountedInPages() throws IOException {
+        for (String key : List.of("\0", "a", "a\0")) {
+            apply(saved, KeyspaceCommand.newBuilder().setPut(put(key, "1", 0)), 1);
+        }
+        restore(restored, parts(saved).getFirst().subList(0, 3), 1);
+
+        KeyCount first = restored.countAfter(ByteString.EMPTY, 2);
+
+        assertThat(restored.isBeingRestored()).isTrue();
+        assertThat(first.getKeys()).isEqualTo(2);
+        assertThat(restored.countAfter(first.getLastKey(), 2))
+                .isEqualTo(KeyCount.newBuilder().setKeys(1).build());
     }
 
     /** Regression: the last part once more brought the users of the backup back into memory. */

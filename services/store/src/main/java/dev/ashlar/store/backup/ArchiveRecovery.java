@@ -24,7 +24,6 @@ import dev.ashlar.backup.archive.ObjectName;
 import dev.ashlar.backup.archive.RecoveryTarget;
 import dev.ashlar.backup.archive.Times;
 import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.FileTree;
@@ -84,9 +83,9 @@ final class ArchiveRecovery {
                 + logs.size() + " log objects");
         try (ScratchDirectory scratch = new ScratchDirectory(work);
                 RocksResources resources = new RocksResources(RocksResources.Budget.of(CACHE_BYTES, CACHE_BYTES))) {
-            BackupHeader header = new BackupHeader(
-                    base.chain().clusterId(), cut.answeredMs(), excluded.after(RecoverCommand.WORD), base.shards());
-            var unused = BackupOutput.write(output, header, backup -> {
+            BackupHeader header =
+                    new BackupHeader(base.chain().clusterId(), cut.answeredMs(), RecoverCommand.WORD, base.shards());
+            var unused = BackupOutput.write(output, header, excluded, out, backup -> {
                 for (int first = 0; first < base.shards(); first += SHARDS_AT_ONCE) {
                     SortedMap<Integer, ShardReplay> shards = new TreeMap<>();
                     Path directory = scratch.resolve("from-" + first);
@@ -160,11 +159,11 @@ final class ArchiveRecovery {
         }
     }
 
-    private void export(SortedMap<Integer, ShardReplay> shards, BackupWriter backup) throws IOException {
+    private void export(SortedMap<Integer, ShardReplay> shards, BackupOutput backup) throws IOException {
         for (Map.Entry<Integer, ShardReplay> each : shards.entrySet()) {
             ShardReplay shard = each.getValue();
             out.accept("shard " + each.getKey() + ": " + shard.applied() + " entries replayed; " + shard.evidence());
-            var unused = shard.export(backup, excluded);
+            var unused = shard.export(backup);
         }
     }
 

@@ -2,11 +2,14 @@ package dev.ashlar.store.backup;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Function;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -26,6 +29,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.api.KeyspaceDirectory;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.membership.ClusterMap;
@@ -46,6 +50,7 @@ public class BackupRoute {
     private final ClusterMap map;
     private final Membership membership;
     private final ShardSections sections;
+    private final KeyspaceDirectory directory;
     private final AuditLog audit;
     private final String version;
     private final long bytesPerSecond;
@@ -58,6 +63,7 @@ public class BackupRoute {
             ClusterMap map,
             Membership membership,
             ShardSections sections,
+            KeyspaceDirectory directory,
             AuditLog audit,
             StoreConfig config,
             @ConfigProperty(name = "quarkus.application.version", defaultValue = "0") String version) {
@@ -66,6 +72,7 @@ public class BackupRoute {
         this.map = map;
         this.membership = membership;
         this.sections = sections;
+        this.directory = directory;
         this.audit = audit;
         this.bytesPerSecond = config.backupBytesPerSecond().orElse(Long.MAX_VALUE);
         this.version = version;
@@ -74,11 +81,19 @@ public class BackupRoute {
     void register(@Observes Router router) {
         router.route("/v1/backup").handler(routing -> {
             Actor actor = audit.actor(routing.request());
-            checked(routing, backups, (out, compact, excluded) -> backup(out, compact, excluded, actor));
+            checked(
+                    routing,
+                    backups,
+                    this::existing,
+                    (out, compact, excluded) -> backup(out, compact, excluded, actor));
         });
         router.route("/internal/v1/shards/:shard/backup").handler(routing -> {
             String shard = routing.pathParam("shard");
-            checked(routing, asked, (out, compact, excluded) -> section(shard, compact, excluded, out));
+            checked(
+                    routing,
+                    asked,
+                    Future::succeededFuture,
+                    (out, compact, excluded) -> section(shard, compact, excluded, out));
         });
     }
 
@@ -94,7 +109,25 @@ public class BackupRoute {
         void write(OutputStream out, boolean compact, ExcludedKeyspaces excluded) throws IOException;
     }
 
-    private void checked(RoutingContext routing, StreamedResponses responses, Body body) {
+    /** Drops the names that no keyspace has. A name that cannot be looked up now stays excluded. */
+    private Future<ExcludedKeyspaces> existing(ExcludedKeyspaces excluded) {
+        List<Future<String>> found = excluded.names().stream()
+                .map(name -> directory
+                        .find(name)
+                        .map(name)
+                        .otherwise(
+                                failed -> failed instanceof ApiException refused && refused.code() == ErrorCode.CONFLICT
+                                        ? ""
+                                        : name))
+                .toList();
+        return Future.all(found).map(all -> excluded.among(all.list()));
+    }
+
+    private void checked(
+            RoutingContext routing,
+            StreamedResponses responses,
+            Function<ExcludedKeyspaces, Future<ExcludedKeyspaces>> narrow,
+            Body body) {
         HttpServerRequest request = routing.request();
         boolean compact;
         ExcludedKeyspaces excluded;
@@ -121,7 +154,11 @@ public class BackupRoute {
             request.response().end();
         } else {
             begin(request);
-            responses.send(request, new Pace(bytesPerSecond), out -> body.write(out, compact, excluded));
+            narrow.apply(excluded).onSuccess(lacking -> {
+                if (!request.response().closed()) {
+                    responses.send(request, new Pace(bytesPerSecond), out -> body.write(out, compact, lacking));
+                }
+            });
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.ashlar.store.backup;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.ashlar.backup.archive.ArchiveException;
 import dev.ashlar.backup.job.RecoverArguments;
 import dev.ashlar.backup.s3.Bucket;
+import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.StartRefusedException;
@@ -81,9 +84,13 @@ public final class RecoverCommand {
     private static void fromDisks(List<Path> disks, Path output, ExcludedKeyspaces excluded, PrintStream err)
             throws IOException {
         List<ShardSummary> shards = new Recovery(JSON, WORD, excluded, err::println).run(disks, output);
+        ExcludedKeyspaces lacking;
+        try (InputStream in = Files.newInputStream(output)) {
+            lacking = ExcludedKeyspaces.of(new BackupReader(in).header());
+        }
         err.println(
                 output + ": " + shards.stream().mapToLong(ShardSummary::items).sum() + " keys of " + shards.size()
                         + " shards. Writes that had not reached these disks are missing."
-                        + (excluded.isEmpty() ? "" : " The backup lacks " + excluded.words() + "."));
+                        + (lacking.isEmpty() ? "" : " The backup lacks " + lacking.words() + "."));
     }
 }

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.ObjectMapper;
 
 import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.common.disk.DataDirectory;
@@ -118,9 +117,8 @@ public final class Recovery {
             throw new IOException("shards " + missing + " of " + map.shards()
                     + " are on none of these disks: name further disks with --from; nothing was written");
         }
-        BackupHeader header =
-                new BackupHeader(map.clusterId(), System.currentTimeMillis(), excluded.after(version), map.shards());
-        return BackupOutput.write(output, header, backup -> {
+        BackupHeader header = new BackupHeader(map.clusterId(), System.currentTimeMillis(), version, map.shards());
+        return BackupOutput.write(output, header, excluded, progress, backup -> {
             for (int shard = 0; shard < map.shards(); shard++) {
                 shard(shard, found.get(shard), resources, backup);
             }
@@ -159,7 +157,7 @@ public final class Recovery {
         }
     }
 
-    private void shard(int shard, List<Copy> copies, RocksResources resources, BackupWriter backup) throws IOException {
+    private void shard(int shard, List<Copy> copies, RocksResources resources, BackupOutput backup) throws IOException {
         OfflineReplay.Tail furthest =
                 OfflineReplay.Tail.furthest(copies.stream().map(Copy::tail).toList());
         Copy best = copies.stream()
@@ -176,8 +174,8 @@ public final class Recovery {
             }
             try (KvView view = machine.reader().view()) {
                 // Release 0.1.0 cannot read the compact form, and can still serve a cluster without a key table.
-                var form = new ShardExport.Form(machine.reader().keyTable().exists(), true, excluded);
-                ShardSummary summary = backup.shard(out -> ShardExport.write(view, shard, form, out));
+                ShardSummary summary =
+                        backup.shard(view, shard, machine.reader().keyTable().exists(), out -> out);
                 progress.accept("shard " + shard + ": " + summary.items() + " keys at revision " + summary.revision()
                         + ", from " + best.replica().nodeId()
                         + (best.disk().replay().isLearner(shard) ? " (a learner: it may be far behind)" : "")

@@ -11,6 +11,7 @@ import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSection;
 import dev.ashlar.common.backup.ShardSummary;
+import dev.ashlar.common.backup.UnfinishedRestore;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
@@ -172,11 +173,11 @@ public final class ShardExport {
     /** Fails during the restore of a whole cluster, which closes {@code default} first and opens it last. */
     static void checkThatClusterIsNotRestored(KvView view) throws IOException {
         if (view.isClosed()) {
-            throw partlyRestored();
+            throw partlyRestored(view);
         }
         for (KeyspaceEntry keyspace : view.keyspaces().getKeyspacesList()) {
             if (keyspace.getNumber() == Keyspaces.DEFAULT && isPartlyRestored(view, keyspace)) {
-                throw partlyRestored();
+                throw partlyRestored(view);
             }
         }
     }
@@ -194,9 +195,10 @@ public final class ShardExport {
                     names.stream().limit(ExcludedKeyspaces.NAMES_MAX).toList());
             throw new ApiException(
                     ErrorCode.CONFLICT,
-                    "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. In a"
-                            + " running cluster, finish it with `ashlar restore --resume`, or delete the keyspace."
-                            + " To save all other data, add " + ExcludedKeyspaces.OPTION + " " + needed.text());
+                    "the restore of " + needed.words() + " is unfinished, so no complete backup can be made. "
+                            + UnfinishedRestore.ofKeyspace(names.getFirst())
+                            + ". To save all other data, repeat the command with "
+                            + ExcludedKeyspaces.OPTION + " " + needed.text());
         }
     }
 
@@ -211,10 +213,12 @@ public final class ShardExport {
         }
     }
 
-    private static ApiException partlyRestored() {
+    private static ApiException partlyRestored(KvView view) throws IOException {
         return new ApiException(
                 ErrorCode.CONFLICT,
-                "only a part of a backup is restored here, or a part of an etcd migrated: finish it with"
-                        + " `ashlar restore --resume` or `ashlar migrate`");
+                view.isBeingCopied(Keyspaces.DEFAULT)
+                        ? "only a part of an etcd is migrated here, so no backup can be made before its cutover."
+                                + " If ashlar migrate was interrupted, repeat it with the same options"
+                        : "only a part of a backup is restored here. " + UnfinishedRestore.OF_CLUSTER);
     }
 }

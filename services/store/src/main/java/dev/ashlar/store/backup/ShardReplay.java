@@ -11,8 +11,6 @@ import dev.ashlar.backup.archive.ArchivedEntry;
 import dev.ashlar.backup.archive.EntryRun;
 import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.backup.archive.Position;
-import dev.ashlar.common.backup.BackupWriter;
-import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.backup.ShardSummary;
 import dev.ashlar.raft.CommittedEntry;
 import dev.ashlar.raft.engine.OfflineReplay;
@@ -94,7 +92,7 @@ final class ShardReplay implements AutoCloseable {
     }
 
     /** Writes the state as a section of a backup, after all runs. */
-    ShardSummary export(BackupWriter backup, ExcludedKeyspaces excluded) throws IOException {
+    ShardSummary export(BackupOutput backup) throws IOException {
         if (reached.index() > target.index()) {
             throw new ArchiveException(
                     "shard " + shard
@@ -112,14 +110,13 @@ final class ShardReplay implements AutoCloseable {
         }
         try (KvView view = state.reader().view()) {
             LongConsumer written = progress.apply("shard " + shard + ": writing the backup");
-            return backup.shard(section -> ShardExport.write(
-                    view, shard, new ShardExport.Form(true, true, excluded), new FilterOutputStream(section) {
-                        @Override
-                        public void write(byte[] bytes, int offset, int length) throws IOException {
-                            out.write(bytes, offset, length);
-                            written.accept(length);
-                        }
-                    }));
+            return backup.shard(view, shard, true, section -> new FilterOutputStream(section) {
+                @Override
+                public void write(byte[] bytes, int offset, int length) throws IOException {
+                    out.write(bytes, offset, length);
+                    written.accept(length);
+                }
+            });
         }
     }
 

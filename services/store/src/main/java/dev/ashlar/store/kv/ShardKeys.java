@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import dev.ashlar.common.backup.UnfinishedRestore;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.proto.JoinState;
@@ -177,8 +178,7 @@ final class ShardKeys {
             return new KvResult.Rejected(
                     ErrorCode.CONFLICT,
                     "the keyspace default has only a part of a backup, so the keys stay closed; nothing was changed."
-                            + " Finish that restore with `ashlar restore --resume` and the same backup, or begin again"
-                            + " with a new cluster");
+                            + " " + UnfinishedRestore.OF_CLUSTER + ". Or begin again with a new cluster");
         }
         if (status().isComplete()) {
             set(row.orElseThrow().toBuilder().setClosed(isClosed).build());

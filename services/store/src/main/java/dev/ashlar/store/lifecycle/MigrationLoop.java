@@ -144,7 +144,8 @@ class MigrationLoop {
         Optional<VisibleKeyspaces.Seen> shared =
                 replica.kv().keyspaces().get(Keyspaces.DEFAULT).filter(keyspace -> isShared);
         if (shared.filter(VisibleKeyspaces.Seen::isBeingRestored).isPresent()) {
-            return Optional.of("a backup is being restored; if that was interrupted, run `ashlar restore --resume`");
+            return Optional.of(
+                    "a backup is being restored; if that was interrupted, run `ashlar restore FILE --resume`");
         }
         return shortage(replica);
     }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.common.backup.BackupItem;
 import dev.ashlar.common.backup.BackupReader;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
@@ -100,6 +101,22 @@ class RecoveryTest {
         assertThat(recovered(learner, stale)).isEqualTo(keys(8));
         assertThat(recovered(stale, learner)).isEqualTo(keys(8));
         assertThat(progress).anyMatch(line -> line.contains("a learner"));
+    }
+
+    @Test
+    void excludingAKeyspaceThatDoesNotExistLeavesTheBackupComplete() throws IOException {
+        Path disk = disk("voter", 1, 0, log -> append(log, 1, 4, 1));
+        Path output = directory.resolve("typo.backup");
+
+        new Recovery(
+                        new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE),
+                        "test",
+                        ExcludedKeyspaces.parse("typo"),
+                        progress::add)
+                .run(List.of(disk), output);
+
+        assertThat(StoredBackup.in(directory)).singleElement().matches(backup -> !backup.isPartial());
+        assertThat(progress).anyMatch(line -> line.contains("no keyspace typo"));
     }
 
     @Test

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import dev.ashlar.common.backup.BackupHeader;
+import dev.ashlar.common.backup.ExcludedKeyspaces;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -47,11 +48,16 @@ class ScratchDirectoryTest {
 
         public static void main(String[] args) throws IOException {
             try (ScratchDirectory scratch = new ScratchDirectory(Path.of(args[0]))) {
-                var unused = BackupOutput.write(Path.of(args[0], "file"), new BackupHeader("c", 0, "test", 1), _ -> {
-                    Files.writeString(scratch.resolve("state"), "data");
-                    System.out.println("begun");
-                    System.in.transferTo(OutputStream.nullOutputStream());
-                });
+                var unused = BackupOutput.write(
+                        Path.of(args[0], "file"),
+                        new BackupHeader("c", 0, "test", 1),
+                        ExcludedKeyspaces.NONE,
+                        _ -> {},
+                        _ -> {
+                            Files.writeString(scratch.resolve("state"), "data");
+                            System.out.println("begun");
+                            System.in.transferTo(OutputStream.nullOutputStream());
+                        });
             }
         }
     }

@@ -15,7 +15,6 @@ import dev.ashlar.backup.archive.EntryRun;
 import dev.ashlar.backup.archive.Mark;
 import dev.ashlar.backup.archive.Position;
 import dev.ashlar.common.backup.BackupHeader;
-import dev.ashlar.common.backup.BackupWriter;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.raft.state.RocksResources;
@@ -54,9 +53,11 @@ class ShardReplayTest {
             for (EntryRun run : runs) {
                 replay.apply(run);
             }
-            var unused = replay.export(
-                    new BackupWriter(OutputStream.nullOutputStream(), new BackupHeader("c", 0, "test", 1)),
-                    ExcludedKeyspaces.NONE);
+            var unused = replay.export(new BackupOutput(
+                    OutputStream.nullOutputStream(),
+                    new BackupHeader("c", 0, "test", 1),
+                    ExcludedKeyspaces.NONE,
+                    _ -> {}));
             return replay.applied() + ", " + replay.evidence();
         }
     }

@@ -114,11 +114,11 @@ class BackupPipesTest {
                 .doesNotContain("another value");
     }
 
-    /** The responses to the checks of a restore: the keys are open, there are none, and the shards. */
+    /** The responses to the checks of a restore: the shards, the keys are open, and there are none. */
     private FakeStore emptyCluster() {
-        return store.answers(200, "{\"items\":[],\"cursor\":null}")
+        return store.answers(200, "{\"shards\":[{},{}]}")
                 .answers(200, "{\"items\":[],\"cursor\":null}")
-                .answers(200, "{\"shards\":[{},{}]}");
+                .answers(200, "{\"items\":[],\"cursor\":null}");
     }
 
     private FakeStore secondAttemptFindsTheKey() {

@@ -38,6 +38,7 @@ public final class Contents {
         private final String name;
         private final Optional<BackupItem> limits;
         private long keyRows;
+        private long rowBytes;
         private long revision;
         private boolean isHttpOnly = true;
 
@@ -60,7 +61,13 @@ public final class Contents {
             return isHttpOnly ? 0 : keyRows;
         }
 
+        /** False for a keyspace that nobody had changed. */
+        public boolean hasRows() {
+            return rowBytes > 0;
+        }
+
         private void count(EtcdRow row) throws IOException {
+            rowBytes += row.bytes().length;
             keyRows += row.isKey() ? 1 : 0;
             revision = row.isRevision() ? row.revision() : revision;
             // Release 0.2.0 writes no mark: it saves the revision of such a keyspace and no other row.
@@ -100,6 +107,8 @@ public final class Contents {
     private final BackupReader reader;
     private Optional<String> mark = Optional.empty();
     private long keysWithoutTtl;
+    private long keyBytes;
+    private long expiringBytes;
     private boolean isInterleaved;
 
     private Contents(InputStream in, Progress progress) throws IOException {
@@ -119,6 +128,7 @@ public final class Contents {
 
     public static Contents verify(Path file, Progress progress) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
+            progress.expect("reading", Files.size(file));
             return verify(in, progress);
         }
     }
@@ -166,6 +176,8 @@ public final class Contents {
         } else {
             isInterleaved |= keyspaces.containsKey(DEFAULT) && keyspaces.get(DEFAULT).keyRows > 0;
             keysWithoutTtl += item.ttlMs() == 0 ? 1 : 0;
+            keyBytes += item.payloadBytes();
+            expiringBytes += item.ttlMs() == 0 ? 0 : item.payloadBytes();
             if (item.key().equals(RESTORE_MARK)) {
                 mark = Optional.of(new String(item.value(), StandardCharsets.UTF_8));
             }
@@ -198,6 +210,27 @@ public final class Contents {
 
     public Collection<Keyspace> keyspaces() {
         return Collections.unmodifiableCollection(keyspaces.values());
+    }
+
+    public Optional<Keyspace> keyspace(String name) {
+        return Optional.ofNullable(keyspaces.get(name));
+    }
+
+    /** Size of the keys and values of {@code /v1/kv}. */
+    public long keyBytes() {
+        return keyBytes;
+    }
+
+    /** The part of {@link #keyBytes} that has a ttl. */
+    public long expiringBytes() {
+        return expiringBytes;
+    }
+
+    /** Approximate size of the rows that a restore sends to a keyspace. */
+    public long rowBytes(String name) {
+        return name.equals(DEFAULT) && lacksRowsOfSharedKeys()
+                ? keyBytes - expiringBytes
+                : keyspace(name).map(saved -> saved.rowBytes).orElse(0L);
     }
 
     /** Number of keys that are saved as those of the keyspace {@code default}. */
@@ -238,6 +271,13 @@ public final class Contents {
     /** Revision above which the shards of a cluster begin that is restored now. */
     public long restoredAbove() {
         return reader.restoredAbove(System.currentTimeMillis());
+    }
+
+    /** The lowest {@link #restoredAbove} of any earlier restore. */
+    public long restoredAboveAtLeast() {
+        long saved =
+                reader.shards().stream().mapToLong(ShardSummary::revision).max().orElse(0);
+        return Math.max(saved + 1, BackupReader.revisionAfter(0));
     }
 
     /**

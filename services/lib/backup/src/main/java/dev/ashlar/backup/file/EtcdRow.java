@@ -62,6 +62,11 @@ public final class EtcdRow {
         return ProtoWriter.field(ROW_KEY, keyValue, ProtoWriter.number(SAVED_KEY_CHANGE, change));
     }
 
+    /** A row that only names a key. */
+    public static byte[] ofKey(byte[] key) {
+        return ProtoWriter.field(ROW_KEY, ProtoWriter.field(SAVED_KEY_KV, ProtoWriter.field(KV_KEY, key)));
+    }
+
     /** The encoded row, which must not be changed. */
     public byte[] bytes() {
         return row;

@@ -16,8 +16,11 @@ public final class Progress {
     private long printedNanos = startNanos;
     private long keys;
     private long bytes;
+    private String phase = "";
+    private long expectedBytes;
 
-    private Progress(PrintStream out, String what, Duration interval) {
+    /** A line after each interval. */
+    public Progress(PrintStream out, String what, Duration interval) {
         this.out = out;
         this.what = what;
         this.intervalNanos = interval.toNanos();
@@ -33,13 +36,28 @@ public final class Progress {
         return new Progress(out, what, Duration.ofMinutes(1));
     }
 
+    /** Names the phase that {@link #add} reports, and the bytes at which it is complete. */
+    public synchronized void expect(String name, long totalBytes) {
+        phase = name;
+        expectedBytes = totalBytes;
+    }
+
+    public synchronized long expectedBytes() {
+        return expectedBytes;
+    }
+
     /** Adds what was done since the last call. */
     public synchronized void add(long moreKeys, long moreBytes) {
         keys += moreKeys;
         bytes += moreBytes;
+        show(phase, bytes, expectedBytes);
+    }
+
+    /** Reports the share of a phase; none if {@code total} is 0. */
+    public synchronized void show(String name, long done, long total) {
         if (System.nanoTime() - printedNanos >= intervalNanos) {
             printedNanos = System.nanoTime();
-            print("");
+            print(total == 0 ? "" : name + " " + Math.min(100, 100 * done / total) + " %, ");
         }
     }
 

@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
 import dev.ashlar.backup.file.StoredBackup;
+import dev.ashlar.backup.restore.CommandLines;
 import dev.ashlar.backup.restore.KeyGate;
 import dev.ashlar.backup.restore.RefusedException;
+import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.client.error.AshlarException;
@@ -22,7 +23,6 @@ import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.error.UnreachableException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
-import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.common.backup.BackupException;
@@ -91,21 +91,20 @@ final class RestoreJob {
                 stores,
                 chosen.file(),
                 chosen.contents(),
-                new Restore.Options(resumes, settings.separatesApis(), settings.timeout(), sortDirectory()),
+                new Request(
+                        resumes,
+                        settings.separatesApis(),
+                        Optional.empty(),
+                        true,
+                        new CommandLines(List.of(), chosen.file().toString())),
+                new Restore.Settings(settings.timeout(), sortDirectory()),
                 note -> System.out.println("restore: " + note));
-        // The mark describes the cluster that contains it.
-        restore.skip(Contents.RESTORE_MARK);
-        awaitAcceptance(restore);
-        restore.begin();
-        if (resumes) {
-            // The earlier attempt may have ended between its mark and the closing of the keys.
-            restore.closeKeys();
-        } else {
-            writeMark(Contents.RESTORE_BEGUN + chosen.file().getFileName());
+        Restore.Result result = restore.run(restore.plan(), Progress.inLog(System.out, "restore"));
+        if (!result.isVerified()) {
+            System.out.println("restore: " + Restore.UNVERIFIED);
         }
-        Restore.Result result = restore.write(Progress.inLog(System.out, "restore"));
         String done = "done " + chosen.file().getFileName() + ", " + (result.created() + result.present()) + " keys";
-        writeMark(done);
+        restore.mark(done);
         System.out.println("restore: " + done);
         if (!result.conflicts().isEmpty()) {
             throw new RefusedException(String.join("; ", result.conflicts())
@@ -190,33 +189,11 @@ final class RestoreJob {
         }
     }
 
-    /** A new cluster accepts keyspaces once it has finalized itself. */
-    private void awaitAcceptance(Restore restore) throws IOException, InterruptedException {
-        long deadlineNanos = System.nanoTime() + settings.timeout().toNanos();
-        Optional<String> why = restore.check();
-        why.ifPresent(reason -> System.out.println("restore: waiting, since " + reason));
-        while (why.isPresent()) {
-            if (System.nanoTime() - deadlineNanos >= 0) {
-                throw new IOException(why.get());
-            }
-            TimeUnit.SECONDS.sleep(1);
-            why = restore.check();
-        }
-    }
-
     private String readMark() throws InterruptedException {
         Answer mark = KeyGate.read(stores, Paths.key(Contents.RESTORE_MARK));
         if (!mark.ok() && mark.status() != 404) {
             throw Problem.of(mark);
         }
         return mark.ok() ? new String(mark.body(), StandardCharsets.UTF_8).strip() : "";
-    }
-
-    private void writeMark(String state) throws InterruptedException {
-        stores.ask(new Call(
-                "PUT",
-                Paths.key(Contents.RESTORE_MARK),
-                Map.of("Content-Type", "text/plain"),
-                Optional.of(state.getBytes(StandardCharsets.UTF_8))));
     }
 }

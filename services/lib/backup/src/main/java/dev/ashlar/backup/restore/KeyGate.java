@@ -62,7 +62,7 @@ public final class KeyGate {
     }
 
     /** Fails if the cluster keeps its keys closed, as for the restore of another backup. */
-    public static void open(ApiClient stores) throws InterruptedException {
+    static void open(ApiClient stores) throws InterruptedException {
         Answer response = send(stores, "POST");
         if (response.status() == 409 && isClosed(stores)) {
             throw Problem.of(response);
@@ -79,7 +79,12 @@ public final class KeyGate {
     /** Whether a restore has closed the keys, and has not opened them again. */
     static boolean isClosed(ApiClient stores) throws InterruptedException {
         Answer response = stores.send(Call.get("/v1/kv?keys_only=true&limit=1"));
-        return response.status() == 503 && Problem.of(response).code().equals("restoring");
+        boolean isClosed =
+                response.status() == 503 && Problem.of(response).code().equals("restoring");
+        if (!isClosed && !response.ok()) {
+            throw Problem.of(response);
+        }
+        return isClosed;
     }
 
     /** Release 0.1.0 does not know the route, and a cluster that is not finalized refuses it. */

@@ -9,6 +9,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -24,8 +26,8 @@ import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupItem;
 
 /**
- * Creates the keys of {@code /v1/kv}, in batches of which a few are in flight. It never overwrites a key, so a batch may
- * be sent twice without idempotency keys. A key that exists is compared with the backup's. One thread adds the keys.
+ * Creates keys through the HTTP API, in batches of which a few are in flight. It never overwrites a key, so a batch may
+ * be sent twice without idempotency keys. One thread adds the keys.
  */
 final class KeyWriter implements AutoCloseable {
     private static final int BATCH_ITEMS = 256;
@@ -34,28 +36,67 @@ final class KeyWriter implements AutoCloseable {
 
     private static final int IN_FLIGHT_MAX = 8;
     private static final long RETRY_MS = 250;
+    private static final int PACED_BATCHES_PER_S = 10;
 
     private final ApiClient stores;
+    private final String path;
+    private final boolean compares;
+    private final int keysPerS;
+    private final int batchItems;
     private final Duration timeout;
     private final Progress progress;
     private final InFlight requests = new InFlight(IN_FLIGHT_MAX);
     private final AtomicLong created = new AtomicLong();
-    private final AtomicLong equal = new AtomicLong();
+    private final AtomicLong present = new AtomicLong();
+    private final AtomicLong absent = new AtomicLong();
     private final AtomicLong different = new AtomicLong();
     private final AtomicReference<String> firstDifferent = new AtomicReference<>();
     private List<BackupItem> batch = new ArrayList<>();
     private long batchBytes;
+    private long nextBatchNanos = System.nanoTime();
+    private Set<String> leased = Set.of();
 
-    /** @param timeout how long a key is retried while its shard is unavailable */
-    KeyWriter(ApiClient stores, Duration timeout, Progress progress) {
+    private KeyWriter(
+            ApiClient stores, String path, boolean compares, int keysPerS, Duration timeout, Progress progress) {
         this.stores = stores;
+        this.path = path;
+        this.compares = compares;
+        this.keysPerS = keysPerS;
+        this.batchItems = keysPerS == 0 ? BATCH_ITEMS : Math.clamp(keysPerS / PACED_BATCHES_PER_S, 1, BATCH_ITEMS);
         this.timeout = timeout;
         this.progress = progress;
     }
 
+    /**
+     * A writer of {@code /v1/kv}, closed or not. It compares a key that exists with the backup's.
+     *
+     * @param timeout how long a key is retried while its shard is unavailable
+     */
+    static KeyWriter ofCluster(ApiClient stores, Duration timeout, Progress progress) {
+        return new KeyWriter(stores, "/v1/batch" + KeyGate.PASS, true, 0, timeout, progress);
+    }
+
+    /** A writer of a keyspace that is in use, where a key may have any value. {@code keysPerS} is 0 for no limit. */
+    static KeyWriter besideClients(ApiClient stores, String scope, int keysPerS, Duration timeout, Progress progress) {
+        return new KeyWriter(stores, scope + "/batch", false, keysPerS, timeout, progress);
+    }
+
+    /** Names the keys to which an earlier attempt may have given their leases. Must precede {@link #add}. */
+    void allowLeases(Set<String> keys) {
+        leased = keys;
+    }
+
+    /** Counts a key of {@code /v1/kv} as present or absent, and writes nothing. */
+    void lookUp(BackupItem item) throws InterruptedException {
+        requests.submit(() -> {
+            (read(item).ok() ? present : absent).incrementAndGet();
+            progress.add(1, item.payloadBytes());
+        });
+    }
+
     /** Creates a key, at the latest in {@link #finish}. Throws the failure of an earlier batch. */
     void add(BackupItem item) throws InterruptedException {
-        if (batch.size() == BATCH_ITEMS || batchBytes + item.payloadBytes() > BATCH_BYTES) {
+        if (batch.size() == batchItems || batchBytes + item.payloadBytes() > BATCH_BYTES) {
             submit();
         }
         batch.add(item);
@@ -72,9 +113,17 @@ final class KeyWriter implements AutoCloseable {
         return created.get();
     }
 
-    /** Keys that existed with the value of the backup. */
-    long equal() {
-        return equal.get();
+    /** Keys that existed, and are not {@link #different}. */
+    long present() {
+        return present.get();
+    }
+
+    long absent() {
+        return absent.get();
+    }
+
+    long different() {
+        return different.get();
     }
 
     /** Says which keys exist with another value; empty if there are none. */
@@ -93,6 +142,10 @@ final class KeyWriter implements AutoCloseable {
     private void submit() throws InterruptedException {
         if (batch.isEmpty()) {
             return;
+        }
+        if (keysPerS > 0) {
+            TimeUnit.NANOSECONDS.sleep(nextBatchNanos - System.nanoTime());
+            nextBatchNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(batch.size()) / keysPerS;
         }
         List<BackupItem> items = batch;
         long bytes = batchBytes;
@@ -125,8 +178,10 @@ final class KeyWriter implements AutoCloseable {
             int status = result.path("status").asInt();
             if (status == 200 || status == 201) {
                 created.incrementAndGet();
-            } else if (status == 412) {
+            } else if (status == 412 && compares) {
                 compare(item);
+            } else if (status == 412) {
+                present.incrementAndGet();
             } else if ((status == 429 || status == 503 || status == 504) && System.nanoTime() - deadlineNanos < 0) {
                 retry.add(item);
             } else {
@@ -141,7 +196,7 @@ final class KeyWriter implements AutoCloseable {
     }
 
     /** The values bypass the JSON writer, which would look at every character although base64 needs no quoting. */
-    private static Call request(List<BackupItem> items) {
+    private Call request(List<BackupItem> items) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         String before = "{\"items\":[";
         for (BackupItem item : items) {
@@ -156,27 +211,30 @@ final class KeyWriter implements AutoCloseable {
             before = ",";
         }
         body.writeBytes("]}".getBytes(StandardCharsets.UTF_8));
-        return new Call(
-                "POST",
-                "/v1/batch" + KeyGate.PASS,
-                Map.of("Content-Type", "application/json"),
-                Optional.of(body.toByteArray()));
+        return new Call("POST", path, Map.of("Content-Type", "application/json"), Optional.of(body.toByteArray()));
     }
 
-    private void compare(BackupItem item) throws InterruptedException {
+    private Answer read(BackupItem item) throws InterruptedException {
         Answer there = KeyGate.read(stores, Paths.key(item.key()));
         if (!there.ok() && there.status() != 404) {
             throw Problem.of(there);
         }
+        return there;
+    }
+
+    private void compare(BackupItem item) throws InterruptedException {
+        Answer there = read(item);
         boolean isEqual = there.ok()
                 && Arrays.equals(there.body(), item.value())
                 && there.header("Content-Type").equals(item.contentType())
-                && (item.ttlMs() > 0 || there.header("Ashlar-Expires-In-Ms").isEmpty());
+                && (item.ttlMs() > 0
+                        || leased.contains(item.key())
+                        || there.header("Ashlar-Expires-In-Ms").isEmpty());
         // A key with a ttl has expired since, or a client that came early has renewed it: its value is the newer one.
         boolean isRenewed = item.ttlMs() > 0
                 && (!there.ok() || !there.header("Ashlar-Expires-In-Ms").isEmpty());
         if (isEqual || isRenewed) {
-            equal.incrementAndGet();
+            present.incrementAndGet();
         } else {
             firstDifferent.compareAndSet(null, item.key());
             different.incrementAndGet();

@@ -35,7 +35,7 @@ public final class RevisionSort implements AutoCloseable {
     /** Receiver of the sorted rows. */
     @FunctionalInterface
     interface Sink {
-        void add(byte[] row) throws InterruptedException;
+        void add(byte[] row) throws IOException, InterruptedException;
     }
 
     @SuppressWarnings("ArrayRecordComponent") // Rows are never compared.

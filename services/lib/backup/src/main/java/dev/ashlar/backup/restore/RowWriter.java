@@ -2,7 +2,6 @@ package dev.ashlar.backup.restore;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,61 +16,64 @@ final class RowWriter implements AutoCloseable {
     private static final int SORTED_BYTES_MIN = 1_024;
 
     private final InFlight requests = new InFlight(IN_FLIGHT_MAX);
+    private final RowBatch batch = new RowBatch(Integer.MAX_VALUE, this::submit);
     private final RevisionSort sort;
     private final Progress progress;
     /** Null before the first row. */
     private KeyspaceWriter keyspace;
 
-    private List<byte[]> batch = new ArrayList<>();
-    private int batchBytes;
+    private long readBytes;
+    /** Rows of keys that the progress has counted already. */
+    private long copies;
 
     RowWriter(Optional<Path> sortDirectory, Progress progress) {
-        this.sort = new RevisionSort(sortDirectory, RevisionSort.RUN_BYTES, this::batch);
+        this.sort = new RevisionSort(sortDirectory, RevisionSort.RUN_BYTES, batch::add);
         this.progress = progress;
     }
 
-    /** Sends a key, at the latest in {@link #flush}. Other rows wait for {@link KeyspaceWriter#finish}. */
-    void add(KeyspaceWriter target, EtcdRow row) throws IOException, InterruptedException {
+    /** Sends a key, at the latest in {@link #flush}. Other rows wait for {@link KeyspaceWriter#open}. */
+    void add(KeyspaceWriter target, EtcdRow row, long ttlMs) throws IOException, InterruptedException {
         if (target != keyspace) {
             flush();
             keyspace = target;
         }
         if (!row.isKey()) {
             target.addLast(row.bytes());
-        } else if (row.bytes().length < SORTED_BYTES_MIN) {
-            batch(row.bytes());
+            return;
+        }
+        if (ttlMs == 0) {
+            target.expectKey();
+        }
+        readBytes += row.bytes().length;
+        if (row.bytes().length < SORTED_BYTES_MIN) {
+            batch.add(row.bytes());
         } else {
             sort.add(row.modRevision(), row.bytes());
+            progress.show("sorting", readBytes, progress.expectedBytes());
         }
+    }
+
+    /** Announces the row of a key that {@code /v1/kv} has written. */
+    void addsCopy() {
+        copies++;
     }
 
     /** Returns when the cluster has acknowledged all keys. */
     void flush() throws IOException, InterruptedException {
         sort.drain();
-        submit();
+        batch.flush();
         requests.await();
     }
 
-    private void batch(byte[] row) throws InterruptedException {
-        if (batchBytes + row.length > KeyspaceWriter.BODY_BYTES) {
-            submit();
-        }
-        batch.add(row);
-        batchBytes += Integer.BYTES + row.length;
-    }
-
-    private void submit() throws InterruptedException {
-        if (batch.isEmpty()) {
-            return;
-        }
+    private void submit(List<byte[]> rows) throws InterruptedException {
         KeyspaceWriter target = keyspace;
-        List<byte[]> rows = batch;
-        int bytes = batchBytes;
-        batch = new ArrayList<>();
-        batchBytes = 0;
+        long counted = Math.min(copies, rows.size());
+        copies -= counted;
         requests.submit(() -> {
             target.write(rows);
-            progress.add(0, bytes);
+            progress.add(
+                    rows.size() - counted,
+                    rows.stream().mapToLong(row -> row.length).sum());
         });
     }
 

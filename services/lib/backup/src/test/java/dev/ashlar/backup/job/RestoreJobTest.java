@@ -176,6 +176,26 @@ class RestoreJobTest {
     }
 
     @Test
+    void anAttemptThatLacksOnlyItsLastMarkRevivesNothingAndCountsLeasedKeys() throws IOException {
+        Path file = Files.write(
+                directory.resolve("leased.backup"),
+                Samples.backup(
+                        item("deleted", "1"),
+                        Samples.keyRow("deleted", "1", 0),
+                        item("leader", "2"),
+                        Samples.keyRow("leader", "2", 7),
+                        Samples.leaseRow(7, 5),
+                        Samples.revisionRow(3)));
+        store.format = 4;
+        store.keyspacesRestored.add("default");
+        keys.putAll(Map.of(Contents.RESTORE_MARK, "begun leased.backup", "leader", "2"));
+
+        assertThat(run(file)).isZero();
+
+        assertThat(keys).isEqualTo(Map.of(Contents.RESTORE_MARK, "done leased.backup, 1 keys", "leader", "2"));
+    }
+
+    @Test
     void interruptedRestoreNeedsItsOwnFile() throws IOException {
         keys.put(Contents.RESTORE_MARK, "begun ashlar-0.backup");
         assertThat(run(directory)).isEqualTo(3);

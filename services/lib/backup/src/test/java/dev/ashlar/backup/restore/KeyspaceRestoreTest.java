@@ -30,7 +30,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A key of {@code /v1/kv} returns with its ttl and content type, which its saved row lacks, or the restore names it. */
 class KeyspaceRestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Restore.Options PLAIN = new Restore.Options(false, false, TIMEOUT, Optional.empty());
 
     @AutoClose
     private final FakeCluster cluster = new FakeCluster();
@@ -50,7 +49,7 @@ class KeyspaceRestoreTest {
 
     @Test
     void anotherKeyspaceGetsContentTypesAndNoKeyWithATtl() throws Exception {
-        Restore.Result result = restoreAs("copy").whole(PLAIN, silent());
+        Restore.Result result = restoreAs("copy", Optional.empty());
 
         assertKeysWithATtlAreNamed(result);
         assertThat(cluster.savedRows)
@@ -61,7 +60,7 @@ class KeyspaceRestoreTest {
 
     @Test
     void aPrefixInAnotherKeyspaceGetsNoKeyWithATtl() throws Exception {
-        Restore.Result result = restoreAs("copy").prefix("session/", Optional.empty(), silent());
+        Restore.Result result = restoreAs("copy", Optional.of("session/"));
 
         assertKeysWithATtlAreNamed(result);
         assertThat(cluster.writes).isEmpty();
@@ -69,9 +68,9 @@ class KeyspaceRestoreTest {
 
     @Test
     void aPrefixInDefaultGetsTtlsAndContentTypes() throws Exception {
-        Restore.Result result = restoreAs("default").prefix("", Optional.empty(), silent());
+        Restore.Result result = restoreAs("default", Optional.of(""));
 
-        assertThat(result).isEqualTo(new Restore.Result(3, 0, 0, List.of()));
+        assertThat(result).isEqualTo(new Restore.Result(3, 0, 0, List.of(), false));
         assertThat(cluster.forms)
                 .isEqualTo(Map.of(
                         "config", "text/plain for ever",
@@ -87,7 +86,7 @@ class KeyspaceRestoreTest {
                         "not restored, since only keys of /v1/kv can have a ttl: session/paired");
     }
 
-    private KeyspaceRestore restoreAs(String target) throws IOException {
+    private Restore.Result restoreAs(String target, Optional<String> prefix) throws Exception {
         byte[] backup = backup(
                 item("config", "1"),
                 keyRow("config", "1", 0),
@@ -96,6 +95,15 @@ class KeyspaceRestoreTest {
                 keyRow("session/paired", "3", 0),
                 revisionRow(9));
         Path file = Files.write(directory.resolve("a.backup"), backup);
-        return new KeyspaceRestore(stores, file, Contents.verify(file, silent()), "default", target, notes::add);
+        var only = new Request.Selection("default", target, prefix, false, Optional.empty());
+        Request request = new Request(false, false, Optional.of(only), false, new CommandLines(List.of(), "F"));
+        Restore restore = new Restore(
+                stores,
+                file,
+                Contents.verify(file, silent()),
+                request,
+                new Restore.Settings(TIMEOUT, Optional.empty()),
+                notes::add);
+        return restore.run(restore.plan(), silent());
     }
 }

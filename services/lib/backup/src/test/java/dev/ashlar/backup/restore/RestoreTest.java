@@ -1,6 +1,8 @@
 package dev.ashlar.backup.restore;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.backup.FakeCluster;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.backup.file.Progress;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
@@ -32,14 +35,15 @@ import static dev.ashlar.backup.Samples.keyRow;
 import static dev.ashlar.backup.Samples.leaseRow;
 import static dev.ashlar.backup.Samples.revisionRow;
 import static dev.ashlar.backup.Samples.silent;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Restore.Options PLAIN = new Restore.Options(false, false, TIMEOUT, Optional.empty());
-    private static final Restore.Options RESUME = new Restore.Options(true, false, TIMEOUT, Optional.empty());
-    private static final Restore.Options SEPARATE = new Restore.Options(false, true, TIMEOUT, Optional.empty());
+    private static final Request PLAIN = request(false, false);
+    private static final Request RESUME = request(true, false);
+    private static final Request SEPARATE = request(false, true);
 
     /** Keys that both APIs share, in the order of a compact backup; {@code leader} has a lease. */
     private static final BackupItem[] SHARED = {
@@ -55,6 +59,8 @@ class RestoreTest {
     private final FakeCluster cluster = new FakeCluster();
 
     private final List<String> notes = new ArrayList<>();
+    private Runnable afterPlan = () -> {};
+    private Progress progress = silent();
 
     @TempDir
     private Path directory;
@@ -69,7 +75,7 @@ class RestoreTest {
 
         Restore.Result result = restore(backup(items.toArray(BackupItem[]::new)), PLAIN);
 
-        assertThat(result).isEqualTo(new Restore.Result(2, 0, 4, List.of()));
+        assertThat(result).isEqualTo(new Restore.Result(2, 0, 4, List.of(), true));
         assertThat(cluster.writes)
                 .containsExactly(
                         "default: begin",
@@ -116,7 +122,7 @@ class RestoreTest {
     void keysThatOnlyHttpHasWrittenGoToBothApisOfSeveralShards(boolean hasRows) throws Exception {
         cluster.shards = 3;
 
-        assertThat(restore(httpOnly(hasRows), PLAIN)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
+        assertThat(restore(httpOnly(hasRows), PLAIN)).isEqualTo(new Restore.Result(2, 0, 0, List.of(), true));
 
         assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
         assertThat(notes).hasSize(hasRows ? 1 : 2).first().asString().contains("will not see later writes");
@@ -135,7 +141,7 @@ class RestoreTest {
 
     @Test
     void keysThatOnlyHttpHasWrittenGetTheirRowsInOneShard() throws Exception {
-        assertThat(restore(httpOnly(true), SEPARATE)).isEqualTo(new Restore.Result(2, 0, 0, List.of()));
+        assertThat(restore(httpOnly(true), SEPARATE)).isEqualTo(new Restore.Result(2, 0, 0, List.of(), true));
 
         assertThat(cluster.writes).endsWith("batch", "default: key", "default: revision");
     }
@@ -165,7 +171,7 @@ class RestoreTest {
 
         byte[] fitting = backup(1, 3, item("a", "1"), keyRow("a", "1", 0), keyRow("b", "2", 0), revisionRow(2));
 
-        assertThat(restore(fitting, PLAIN)).isEqualTo(new Restore.Result(1, 0, 2, List.of()));
+        assertThat(restore(fitting, PLAIN)).isEqualTo(new Restore.Result(1, 0, 2, List.of(), true));
     }
 
     @Test
@@ -173,7 +179,7 @@ class RestoreTest {
         cluster.keyspacesInUse.add("default");
         cluster.keys.put("other", "x");
 
-        assertThat(restore(backup(SHARED), RESUME)).isEqualTo(new Restore.Result(1, 0, 0, List.of()));
+        assertThat(restore(backup(SHARED), RESUME)).isEqualTo(new Restore.Result(1, 0, 0, List.of(), true));
 
         assertThat(cluster.keys).containsOnlyKeys("config", "other");
         assertThat(cluster.writes).containsExactly("batch");
@@ -243,7 +249,7 @@ class RestoreTest {
 
         Restore.Result result = restore(backup(item("k", "1"), item("missing", "2")), RESUME);
 
-        assertThat(result).isEqualTo(new Restore.Result(1, 1, 0, List.of()));
+        assertThat(result).isEqualTo(new Restore.Result(1, 1, 0, List.of(), true));
     }
 
     @Test
@@ -251,8 +257,7 @@ class RestoreTest {
         cluster.shards = 3;
         cluster.keyspacesInUse.add("default");
 
-        assertThat(restore(backup(SHARED), new Restore.Options(true, true, TIMEOUT, Optional.empty()))
-                        .conflicts())
+        assertThat(restore(backup(SHARED), request(true, true)).conflicts())
                 .singleElement()
                 .asString()
                 .contains("keyspace default");
@@ -282,11 +287,12 @@ class RestoreTest {
 
         cluster.refusesPutsFrom = Integer.MAX_VALUE;
         cluster.keyspacesBegun.add("default");
-        assertThat(restore(backup, RESUME)).isEqualTo(new Restore.Result(1, 1, 0, List.of()));
+        assertThat(restore(backup, RESUME)).isEqualTo(new Restore.Result(1, 1, 0, List.of(), true));
 
         assertThat(cluster.isClosed).isFalse();
         assertThat(cluster.writes).as("etcd's API has the same keys").startsWith("default: begin");
-        assertThat(cluster.writesWhileClosed).containsExactly("batch", "default: begin", "batch", "default: revision");
+        assertThat(cluster.writesWhileClosed)
+                .containsExactly("batch", "default: begin", "revision", "batch", "default: revision");
     }
 
     @Test
@@ -317,7 +323,7 @@ class RestoreTest {
         cluster.format = 4;
         cluster.keyspacesBegun.add("default");
 
-        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of()));
+        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of(), true));
     }
 
     /** A keyspace that the restore has finished may have nothing but the leases of its clients. */
@@ -356,7 +362,8 @@ class RestoreTest {
     @Test
     void keysThatStayClosedAreNoSuccess() {
         cluster.format = 4;
-        cluster.keyspacesOfAnother.add("default");
+        cluster.shards = 3;
+        afterPlan = () -> cluster.keyspacesOfAnother.add("default");
 
         assertThatThrownBy(() -> restore(backup(item("a", "1")), PLAIN))
                 .hasMessageContaining("default is being restored");
@@ -375,7 +382,7 @@ class RestoreTest {
 
         Restore.Result result = restore(backup(items.toArray(BackupItem[]::new)), PLAIN);
 
-        assertThat(result).isEqualTo(new Restore.Result(4, 0, 3, List.of()));
+        assertThat(result).isEqualTo(new Restore.Result(4, 0, 3, List.of(), true));
         assertThat(cluster.keys)
                 .as("keys with a ttl, or with both a lease and a content type")
                 .containsOnlyKeys("brief", "leader", "session");
@@ -427,27 +434,81 @@ class RestoreTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"default", "team"})
+    void aKeyspaceThatLacksAKeyStaysClosed(String name) throws Exception {
+        byte[] backup =
+                backup(BackupItem.keyspace(name, 0, 0), keyRow("a", "1", 0), keyRow("b", "2", 0), revisionRow(2));
+        useKeyTable();
+        cluster.droppedRows.set(1);
+
+        assertThatThrownBy(() -> restore(backup, PLAIN))
+                .hasMessageContainingAll(name + " lacks 1 of the keys", "`ashlar restore F --resume`");
+
+        assertThat(cluster.writes).noneMatch(write -> write.endsWith(": revision"));
+        assertThat(restore(backup, RESUME).isVerified()).isTrue();
+    }
+
+    @Test
+    void olderStoresLeaveTheFiguresUnverified() throws Exception {
+        cluster.counts = false;
+
+        assertThat(restore(backup(SHARED), PLAIN)).isEqualTo(new Restore.Result(2, 0, 2, List.of(), false));
+    }
+
+    /** Regression: the count of keys was complete when the sort had read them, long before they were sent. */
+    @Test
+    void progressHasThePhaseAndCountsAcknowledgedKeys() throws Exception {
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        progress = new Progress(new PrintStream(log, true, UTF_8), "restore", Duration.ZERO);
+        String value = "x".repeat(300_000);
+        useKeyTable();
+
+        restore(
+                backup(
+                        item("a", value),
+                        keyRow("a", value, 0),
+                        item("b", value),
+                        keyRow("b", value, 0),
+                        revisionRow(2)),
+                PLAIN);
+
+        assertThat(log.toString(UTF_8))
+                .containsSubsequence(
+                        "sorting 100 %, 0 keys", "writing 50 %, 1 key", "checking 50 %, 2 keys", "done, 2 keys");
+    }
+
+    private static Request request(boolean resumes, boolean separatesApis) {
+        return new Request(resumes, separatesApis, Optional.empty(), false, new CommandLines(List.of(), "F"));
+    }
+
     private void useKeyTable() {
         cluster.format = 4;
         cluster.listsClosedKeys = true;
         cluster.keyspacesBegun.add("default");
     }
 
-    private Restore.Result restore(byte[] backup, Restore.Options options) throws IOException, InterruptedException {
+    private Restore.Result restore(byte[] backup, Request options) throws IOException, InterruptedException {
         return restore(backup, backup, options);
     }
 
     /** @param later what the file has when the writes begin */
-    private Restore.Result restore(byte[] backup, byte[] later, Restore.Options options)
+    private Restore.Result restore(byte[] backup, byte[] later, Request options)
             throws IOException, InterruptedException {
         Path file = Files.write(directory.resolve("a.backup"), backup);
         try (ApiClient stores = ApiClient.patient(
                 new Connection(Endpoints.parse(cluster.url()), Optional.empty(), Optional.empty(), TIMEOUT))) {
-            Restore restore = new Restore(stores, file, Contents.verify(file, silent()), options, notes::add);
-            assertThat(restore.check()).isEmpty();
+            Restore restore = new Restore(
+                    stores,
+                    file,
+                    Contents.verify(file, silent()),
+                    options,
+                    new Restore.Settings(TIMEOUT, Optional.empty()),
+                    notes::add);
+            Plan.Steps plan = restore.plan();
             Files.write(file, later);
-            restore.begin();
-            return restore.write(silent());
+            afterPlan.run();
+            return restore.run(plan, progress);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.common.backup;
 
+import java.util.Collection;
 import java.util.List;
 
 import dev.ashlar.common.error.ApiException;
@@ -50,6 +51,19 @@ public record ExcludedKeyspaces(List<String> names) {
     /** The end of a query that has other parameters. */
     public String inQuery() {
         return isEmpty() ? "" : "&" + PARAMETER + "=" + text();
+    }
+
+    /** Those of the keyspaces that exist. A backup that lacks nothing else is complete. */
+    public ExcludedKeyspaces among(Collection<String> existing) {
+        return new ExcludedKeyspaces(names.stream().filter(existing::contains).toList());
+    }
+
+    /** A warning for each of these keyspaces that a backup had no need to exclude. */
+    public List<String> warnings(ExcludedKeyspaces lacking) {
+        return names.stream()
+                .filter(name -> !lacking.names.contains(name))
+                .map(name -> "warning: there is no keyspace " + name + " to exclude")
+                .toList();
     }
 
     public boolean isEmpty() {

@@ -28,6 +28,7 @@ import dev.ashlar.etcd.proto.ForwardedAnswer;
 import dev.ashlar.etcd.proto.ForwardedAnswers;
 import dev.ashlar.etcd.proto.ForwardedCall;
 import dev.ashlar.etcd.proto.ForwardedCalls;
+import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.mvcc.EtcdError;
@@ -64,6 +65,8 @@ public class EtcdRoute {
     static final String APPLY = "APPLY";
     /** In place of a method: the next keys of the copy of an etcd. */
     static final String COPIED = "COPIED";
+    /** In place of a method: a page of the count of keys. A leader before 0.5.0 responds with {@code NOT_SERVED}. */
+    static final String COUNT = "COUNT";
     /** In place of a method: the keyspaces. */
     static final String REPORT = "REPORT";
     /** Limit for a request. What a backup has of a key is a little longer than the request that wrote it. */
@@ -210,6 +213,7 @@ public class EtcdRoute {
                 case CALLS -> calls(body, asker);
                 case PART -> work.part(replica, number, RangeRequest.parseFrom(body), asker);
                 case COPIED -> administration.copied(replica, number, CopyStep.parseFrom(body), asker);
+                case COUNT -> administration.count(replica, number, KeyCount.parseFrom(body));
                 case APPLY -> administration.apply(replica, KeyspaceCommand.parseFrom(body));
                 default ->
                     method.isEmpty()

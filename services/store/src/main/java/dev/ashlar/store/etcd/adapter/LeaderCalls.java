@@ -18,6 +18,7 @@ import dev.ashlar.etcd.proto.ChangesRequest;
 import dev.ashlar.etcd.proto.CompactionRequest;
 import dev.ashlar.etcd.proto.CopyStep;
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
+import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.RangeRequest;
@@ -93,6 +94,25 @@ public class LeaderCalls {
                 keyspace,
                 read,
                 leading -> administration.copied(leading, keyspace, read, thisStore()));
+    }
+
+    /** Counts the next keys after a key, outside the log and also in a closed keyspace. */
+    public Future<KeyCount> count(int keyspace, ByteString after) {
+        KeyCount previous = KeyCount.newBuilder().setLastKey(after).build();
+        return sendOwn(
+                        EtcdRoute.COUNT,
+                        keyspace,
+                        previous,
+                        leading -> administration.count(leading, keyspace, previous))
+                .map(bytes -> read(() -> KeyCount.parseFrom(bytes)));
+    }
+
+    /** Whether a key exists, for a client of etcd's API whose login may be empty. */
+    public Future<Boolean> exists(int keyspace, ByteString key, String login) {
+        RangeRequest request =
+                RangeRequest.newBuilder().setKey(key).setCountOnly(true).build();
+        return ask(keyspace, Method.RANGE, request, new Asker(login, store.member(), LeaderClient.NEVER_CANCELLED))
+                .map(bytes -> read(() -> RangeResponse.parseFrom(bytes)).getCount() > 0);
     }
 
     /** Compacts a keyspace at its present revision, as a client of etcd's API without a login does. Returns that revision. */

@@ -20,6 +20,7 @@ import jakarta.ws.rs.core.MediaType;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import io.smallrye.common.annotation.NonBlocking;
 import io.vertx.core.Future;
@@ -39,8 +40,10 @@ import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
+import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.KeyspaceState;
+import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Resources;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
@@ -59,13 +62,17 @@ public class KeyspacesResource {
     private static final int REQUESTS_PER_S_MAX = 9_999_999;
 
     @RegisterForReflection
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record KeyspaceList(
             @Schema(required = true) List<Keyspace> keyspaces,
 
             @Schema(description = "Declarations of keyspaces that cannot be read")
-            List<String> problems) {}
+            List<String> problems,
 
-    /** The last four fields are absent while a store of release 0.2.0 leads. */
+            @Schema(description = "Present while a restore or a migration has closed /v1/kv")
+            Boolean keysClosed) {}
+
+    /** The state, the retention and the apply time are absent while a store of release 0.2.0 leads. */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @Schema(requiredProperties = {"name", "revision", "bytes", "quota_bytes", "requests_per_s", "full"})
@@ -94,11 +101,17 @@ public class KeyspacesResource {
             Long applyMs,
 
             @Schema(description = "Share of the apply time of all keyspaces in the last minute")
-            Long applyPercent) {}
+            Long applyPercent,
+
+            @Schema(description = "Identifies the keyspace and is never used again")
+            int number,
+
+            @Schema(description = "Whether a compaction is still freeing space")
+            boolean cleaning) {}
 
     @RegisterForReflection
     @Schema(requiredProperties = {"name", "quota_bytes", "requests_per_s"})
-    public record KeyspaceLimits(String name, long quotaBytes, int requestsPerS) {}
+    public record KeyspaceLimits(String name, long quotaBytes, int requestsPerS, int number) {}
 
     @RegisterForReflection
     public record Compaction(@Schema(required = true) long revision) {}
@@ -152,7 +165,8 @@ public class KeyspacesResource {
                 Stream.concat(declared.problems().entrySet().stream(), retention.problems().entrySet().stream())
                         .filter(problem -> access.permits(request, new Permission.Keyspace(problem.getKey())))
                         .map(Map.Entry::getValue)
-                        .toList());
+                        .toList(),
+                report.getKeysClosed() ? true : null);
     }
 
     private static Keyspace keyspace(KeyspaceState state, long allApplyNanos) {
@@ -167,7 +181,9 @@ public class KeyspacesResource {
                 isReported ? state.getState() : null,
                 isReported ? state.getRetention() : null,
                 isReported ? TimeUnit.NANOSECONDS.toMillis(state.getApplyNanos()) : null,
-                isReported ? Math.round(100.0 * state.getApplyNanos() / Math.max(1, allApplyNanos)) : null);
+                isReported ? Math.round(100.0 * state.getApplyNanos() / Math.max(1, allApplyNanos)) : null,
+                state.getNumber(),
+                state.getCleaning());
     }
 
     @PUT
@@ -205,7 +221,15 @@ public class KeyspacesResource {
         Future<ByteString> applied =
                 leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build());
         return response(audit.event("keyspace_set", audit.actor(request), KeyspaceAudit.words(creation), applied)
-                .map(new KeyspaceLimits(name, quotaBytes, requestsPerS)));
+                .map(entry -> new KeyspaceLimits(name, quotaBytes, requestsPerS, number(entry))));
+    }
+
+    private static int number(ByteString entry) {
+        try {
+            return KeyspaceEntry.parseFrom(entry).getNumber();
+        } catch (InvalidProtocolBufferException broken) {
+            throw EtcdError.UNREADABLE.exception();
+        }
     }
 
     @DELETE

@@ -1,6 +1,8 @@
 package dev.ashlar.store.etcd.admin;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.vertx.core.Future;
@@ -10,6 +12,7 @@ import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.etcd.call.Checks;
 import dev.ashlar.etcd.proto.Compare;
+import dev.ashlar.etcd.proto.KeyspaceReport;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RequestOp;
 import dev.ashlar.etcd.proto.SavedRow;
@@ -23,7 +26,9 @@ import dev.ashlar.store.etcd.adapter.Problems;
 /** Writes keys of a backup into a keyspace that is in use, each by an ordinary create-if-absent transaction. */
 final class MissingKeys {
     /** Leaves room for the fields around a forwarded request. */
-    private static final int TRANSACTION_BYTES_MAX = EtcdRoute.BYTES_MAX - (1 << 10);
+    private static final int ENVELOPE_BYTES = 1 << 10;
+
+    private static final int TRANSACTION_BYTES_MAX = EtcdRoute.BYTES_MAX - ENVELOPE_BYTES;
 
     private final List<PutRequest> puts;
 
@@ -50,8 +55,41 @@ final class MissingKeys {
 
     /** Returns a line with the {@link KeyOutcome} of each key. After a failure, some keys may have been created. */
     Future<String> create(LeaderCalls leader, int keyspace, String login) {
-        List<Future<KeyOutcome>> outcomes =
-                puts.stream().map(put -> create(leader, keyspace, login, put)).toList();
+        return lines(put -> create(leader, keyspace, login, put))
+                .recover(failed -> failed instanceof EtcdException refused && refused.error() == EtcdError.NO_SPACE
+                        ? leader.report()
+                                .compose(report -> Future.failedFuture(
+                                        overQuota(report, keyspace).orElse(failed)))
+                        : Future.failedFuture(failed));
+    }
+
+    /** As {@link #create}, but only reads: {@link KeyOutcome#CREATED} stands for a missing key. */
+    Future<String> check(LeaderCalls leader, int keyspace, String login) {
+        return lines(put -> leader.exists(keyspace, put.getKey(), login)
+                .map(exists -> exists ? KeyOutcome.EXISTS : KeyOutcome.CREATED));
+    }
+
+    /** etcd's API has one error for a full disk and a full keyspace. */
+    private Optional<Throwable> overQuota(KeyspaceReport report, int keyspace) {
+        long largest = puts.stream()
+                        .mapToLong(put -> put.getSerializedSize() + put.getKey().size())
+                        .max()
+                        .orElse(0)
+                + ENVELOPE_BYTES;
+        return report.getKeyspacesList().stream()
+                .filter(each -> each.getNumber() == keyspace
+                        && each.getQuotaBytes() > 0
+                        && each.getBytes() + largest > each.getQuotaBytes())
+                .findFirst()
+                .map(full -> new ApiException(
+                        ErrorCode.KEYSPACE_FULL,
+                        "the keyspace has reached its quota of " + full.getQuotaBytes()
+                                + " bytes, and some keys may be restored. Raise the quota, or discard the history with"
+                                + " `ashlar keyspace compact " + full.getName() + "`"));
+    }
+
+    private Future<String> lines(Function<PutRequest, Future<KeyOutcome>> call) {
+        List<Future<KeyOutcome>> outcomes = puts.stream().map(call).toList();
         return Future.join(outcomes).map(_ -> outcomes.stream()
                 .map(outcome -> outcome.result().name() + "\n")
                 .collect(Collectors.joining()));
@@ -59,6 +97,9 @@ final class MissingKeys {
 
     /** The response to a failure of the login or of a transaction. */
     static ApiException problem(Throwable failed) {
+        if (failed instanceof ApiException known) {
+            return known;
+        }
         String why =
                 switch (failed instanceof EtcdException refused ? refused.error() : EtcdError.UNREADABLE) {
                     case USER_EMPTY -> "this keyspace requires a login. Nothing was changed; add --user NAME";

@@ -11,6 +11,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.UnsafeByteOperations;
@@ -29,6 +30,8 @@ import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.Restoration;
 import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.etcd.server.FieldCount;
+import dev.ashlar.mvcc.EtcdError;
+import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
@@ -40,12 +43,14 @@ import dev.ashlar.store.etcd.local.Permissions;
 /**
  * {@code POST /v1/keyspaces/{name}/rows?backup=}: rows of a backup, each after its length in 4 bytes, with the
  * revision last. The first request may have none. With {@code check=true} it only says whether the cluster takes them. A request may
- * be sent twice. With {@code missing=true} the rows are {@link MissingKeys}.
+ * be sent twice. With {@code missing=true} the rows are {@link MissingKeys}. With {@code count=true} the response is a page
+ * of the count of keys. {@code number} refuses a keyspace that has taken the name of a deleted one.
  */
 @Singleton
 class RestoreRoute {
     private static final String PATH = "/v1/keyspaces/:name/rows";
     private static final int BACKUP_CHARS_MAX = 100;
+    private static final int ANY_NUMBER = -1;
 
     private final Bodies bodies;
     private final EtcdBackends backends;
@@ -75,14 +80,18 @@ class RestoreRoute {
     }
 
     private void handle(HttpServerRequest request, String keyspace) {
-        QueryString query = QueryString.parse(request.query(), Set.of("backup", "check", "end_leases", "missing"));
+        QueryString query = QueryString.parse(
+                request.query(), Set.of("backup", "check", "end_leases", "missing", "count", "number"));
         String backup = query.text("backup");
         boolean onlyCheck = query.flag("check");
         boolean endsLeases = query.flag("end_leases");
         boolean onlyMissing = query.flag("missing");
-        if (onlyMissing && (onlyCheck || endsLeases)) {
+        boolean counts = query.flag("count");
+        int wanted = query.number("number", 0, Integer.MAX_VALUE, ANY_NUMBER);
+        if ((onlyMissing && endsLeases) || (counts && (onlyMissing || onlyCheck || endsLeases))) {
             throw new ApiException(
-                    ErrorCode.INVALID_ARGUMENT, "parameter 'missing' goes with neither 'check' nor 'end_leases'");
+                    ErrorCode.INVALID_ARGUMENT,
+                    "parameter 'missing' does not go with 'end_leases', and 'count' goes with no other flag");
         }
         if (backup.isEmpty() || backup.length() > BACKUP_CHARS_MAX) {
             throw new ApiException(
@@ -95,18 +104,20 @@ class RestoreRoute {
                 request,
                 EtcdRoute.BYTES_MAX,
                 body -> calls.guarded(request, () -> {
+                    Restoration rows = rows(request, body, backup);
                     if (onlyMissing) {
-                        create(
-                                request,
-                                keyspace,
-                                new MissingKeys(rows(request, body, backup).getRowsList()));
+                        create(request, keyspace, wanted, new MissingKeys(rows.getRowsList()), onlyCheck);
                         return;
                     }
-                    Restoration part = rows(request, body, backup).toBuilder()
+                    if (counts) {
+                        count(request, number(keyspace, wanted), rows);
+                        return;
+                    }
+                    Restoration part = rows.toBuilder()
                             .setOnlyCheck(onlyCheck)
                             .setEndsLeases(endsLeases)
                             .build();
-                    restore(keyspace, part, actor)
+                    restore(keyspace, wanted, part, actor)
                             .onSuccess(done ->
                                     request.response().setStatusCode(204).end())
                             .onFailure(failed -> calls.fail(request, Problems.of(failed)));
@@ -114,16 +125,51 @@ class RestoreRoute {
                 refused -> calls.fail(request, refused));
     }
 
-    private void create(HttpServerRequest request, String keyspace, MissingKeys keys) {
+    /** This store may not have heard of a new keyspace yet, so only the leader can refute a number. */
+    private Future<Integer> number(String keyspace, int wanted) {
+        return backends.number(keyspace)
+                .compose(known -> wanted == ANY_NUMBER || wanted == known
+                        ? Future.succeededFuture(known)
+                        : leader.report().map(report -> report.getKeyspacesList().stream()
+                                .filter(each -> each.getNumber() == wanted
+                                        && each.getName().equals(keyspace))
+                                .findFirst()
+                                .orElseThrow(EtcdError.NO_KEYSPACE::exception)
+                                .getNumber()));
+    }
+
+    private void count(HttpServerRequest request, Future<Integer> keyspace, Restoration rows) {
+        ByteString after = rows.getRowsCount() == 0
+                ? ByteString.EMPTY
+                : rows.getRows(0).getKey().getKv().getKey();
+        keyspace.compose(number -> leader.count(number, after))
+                .onSuccess(page -> calls.json(
+                        request,
+                        200,
+                        "{\"keys\":" + page.getKeys() + ",\"expiring_keys\":" + page.getExpiringKeys()
+                                + ",\"last_key\":\""
+                                + Base64.getEncoder()
+                                        .encodeToString(page.getLastKey().toByteArray()) + "\"}\n"))
+                .onFailure(failed -> calls.fail(
+                        request,
+                        failed instanceof EtcdException refused && refused.error() == EtcdError.NOT_SERVED
+                                ? new ApiException(
+                                        ErrorCode.INVALID_ARGUMENT,
+                                        "parameter 'count' needs a leader of 0.5.0 or later")
+                                : Problems.of(failed)));
+    }
+
+    private void create(HttpServerRequest request, String keyspace, int wanted, MissingKeys keys, boolean onlyCheck) {
         Optional<AuthenticateRequest> user = Optional.ofNullable(request.getHeader(KeyOutcome.USER_HEADER))
                 .filter(_ -> !permissions.areNeeded())
                 .map(RestoreRoute::user);
         String address = request.remoteAddress().hostAddress();
-        backends.number(keyspace)
+        number(keyspace, wanted)
                 .compose(number -> user.map(named -> permissions.loginByPassword(
                                 address, keyspace, named, () -> leader.authenticate(number, named)))
                         .orElseGet(() -> Future.succeededFuture(""))
-                        .compose(login -> keys.create(leader, number, login)))
+                        .compose(login ->
+                                onlyCheck ? keys.check(leader, number, login) : keys.create(leader, number, login)))
                 .onSuccess(outcomes -> request.response()
                         .putHeader("Content-Type", "text/plain")
                         .end(outcomes))
@@ -144,8 +190,8 @@ class RestoreRoute {
         }
     }
 
-    private Future<?> restore(String keyspace, Restoration part, Actor actor) {
-        Future<?> applied = backends.number(keyspace)
+    private Future<?> restore(String keyspace, int wanted, Restoration part, Actor actor) {
+        Future<?> applied = number(keyspace, wanted)
                 .compose(number -> leader.apply(KeyspaceCommand.newBuilder()
                         .setKeyspace(number)
                         .setRestoration(part)

@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 
 import dev.ashlar.etcd.load.EtcdLoad;
 import dev.ashlar.etcd.proto.CopyStep;
+import dev.ashlar.etcd.proto.KeyCount;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.KeyspaceReport;
@@ -23,6 +24,8 @@ import dev.ashlar.store.replica.Replica;
 public class LocalAdministration {
     /** The age limit of the key table, which no setting changes. */
     private static final String KEY_TABLE_RETENTION = "1h";
+    /** A page of a count holds a read thread for a fraction of a second. */
+    private static final int COUNTED_KEYS_MAX = 100_000;
 
     private final ThisStore store;
     private final Freshness freshness;
@@ -62,12 +65,26 @@ public class LocalAdministration {
                 .compose(leads -> reads.scan(replica, number, asker, keyspace -> keyspace.copied(read.getAfter())));
     }
 
+    /** The encoded {@link KeyCount} that follows a page. */
+    public Future<ByteString> count(Replica replica, int number, KeyCount previous) {
+        return freshness
+                .confirmed(replica, number)
+                .compose(leads -> reads.measure(
+                        replica, number, keyspace -> keyspace.countAfter(previous.getLastKey(), COUNTED_KEYS_MAX)))
+                .map(count -> replica.kv()
+                        .keyspaces()
+                        .get(number)
+                        .map(exists -> count.toByteString())
+                        .orElseThrow(EtcdError.NO_KEYSPACE::exception));
+    }
+
     /** An encoded {@link KeyspaceReport} of all keyspaces. */
     public Future<ByteString> report(Replica replica) {
         return freshness.confirmed(replica).map(leads -> {
             VisibleKeyspaces keyspaces = replica.kv().keyspaces();
-            KeyspaceReport.Builder report =
-                    KeyspaceReport.newBuilder().setRaftTerm(store.header(0).getRaftTerm());
+            KeyspaceReport.Builder report = KeyspaceReport.newBuilder()
+                    .setRaftTerm(store.header(0).getRaftTerm())
+                    .setKeysClosed(replica.kv().keyTable().isClosed());
             for (KeyspaceEntry entry : keyspaces.byName().values()) {
                 keyspaces
                         .get(entry.getNumber())
@@ -82,6 +99,7 @@ public class LocalAdministration {
                                                 ? KEY_TABLE_RETENTION
                                                 : retention.of(entry.getName()).text())
                                 .setApplyNanos(keyspaces.applyTimes().recentNanos(entry.getNumber()))
+                                .setCleaning(seen.isCleaning())
                                 .setRevision(seen.revision())
                                 .setBytes(seen.bytes())));
             }

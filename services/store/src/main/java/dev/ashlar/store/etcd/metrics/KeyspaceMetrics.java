@@ -21,6 +21,7 @@ import io.micrometer.core.instrument.Tags;
 import io.vertx.core.Vertx;
 
 import dev.ashlar.etcd.proto.KeyspaceEntry;
+import dev.ashlar.mvcc.Keyspaces;
 import dev.ashlar.store.etcd.adapter.EtcdBackend;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.admin.FullKeyspaces;
@@ -30,6 +31,7 @@ import dev.ashlar.store.keyspace.VisibleKeyspaces;
 import dev.ashlar.store.keyspace.VisibleKeyspaces.Seen;
 import dev.ashlar.store.kv.row.KeyCounts;
 import dev.ashlar.store.replica.IntegrityLoop;
+import dev.ashlar.store.replica.Replica;
 import dev.ashlar.store.replica.Replicas;
 
 /**
@@ -84,6 +86,7 @@ public class KeyspaceMetrics {
         MultiGauge sizes = gauge("ashlar_keyspace_bytes", "Size of all stored changes of the keyspace");
         MultiGauge quotas = gauge("ashlar_keyspace_quota_bytes", "Limit for the size of the keyspace; 0 for none");
         MultiGauge keys = gauge("ashlar_keyspace_keys", "Keys of the keyspace at the last comparison of replicas");
+        MultiGauge restores = gauge("ashlar_restore_unfinished", "1 while a restore has closed the keyspace");
         vertx.setPeriodic(
                 RENEW_EVERY_MS,
                 timer -> vertx.executeBlocking(() -> {
@@ -100,14 +103,35 @@ public class KeyspaceMetrics {
                         counts.ifPresent(counted -> key.add(MultiGauge.Row.of(
                                 tags, counted.ofKeyspace(keyspace.entry().getNumber()))));
                     }
+                    restores.register(
+                            local.replica().map(KeyspaceMetrics::restores).orElse(List.of()), true);
                     revisions.register(revision, true);
                     sizes.register(size, true);
                     quotas.register(quota, true);
                     keys.register(key, true);
+
                     renewCostliest();
                     renewBusiest();
                     return null;
                 }));
+    }
+
+    /** {@code default} always has a series, and also stands for the keys of {@code /v1/kv}. */
+    private static List<MultiGauge.Row<?>> restores(Replica replica) {
+        VisibleKeyspaces all = replica.kv().keyspaces();
+        List<MultiGauge.Row<?>> rows = new ArrayList<>();
+        all.byName().forEach((name, entry) -> {
+            boolean isDefault = entry.getNumber() == Keyspaces.DEFAULT;
+            boolean isUnfinished = all.get(entry.getNumber())
+                    .filter(seen -> !seen.isBeingCopied())
+                    .filter(seen -> seen.isBeingRestored()
+                            || (isDefault && replica.kv().keyTable().isClosed()))
+                    .isPresent();
+            if (isDefault || (isUnfinished && rows.size() < SHOWN_MAX)) {
+                rows.add(MultiGauge.Row.of(Tags.of("keyspace", name), isUnfinished ? 1 : 0));
+            }
+        });
+        return rows;
     }
 
     private MultiGauge gauge(String name, String description) {

@@ -52,8 +52,8 @@ public record KeyTableStatus(Optional<KeyTableRow> row, long nextCleaningMs) {
         return new ApiException(
                 ErrorCode.RESTORING,
                 "a backup is being restored or an etcd migrated, and the keys are unavailable until that ends. Nothing was"
-                        + " changed; retry later. If it was interrupted, finish it with `ashlar restore --resume` or"
-                        + " `ashlar migrate`");
+                        + " changed; retry later. `ashlar status` shows how to finish an interrupted restore. An"
+                        + " interrupted ashlar migrate continues when it is repeated");
     }
 
     /** Whether all keys are in the table. */

@@ -72,7 +72,13 @@ class OneKeyspaceTest {
         Ran whole = archived.runRecipe("### A whole keyspace", Instant.ofEpochMilli(beforeMs))
                 .getLast();
 
-        ends(prefix, 3, "its lease has ended: app/ended\\xff", "too large for a transaction: app/hhh");
+        ends(prefix, 3, "left out, since it has a lease: app/leased", "too large for a transaction: app/hhh");
+        ends(
+                ashlar("restore", archived.file(), "--only-keyspace", "team-a", "--prefix", "app/"),
+                3,
+                "its lease has ended: app/ended\\xff",
+                "with its lease: app/leased",
+                "restored 1 key,");
         Map<String, JsonNode> keys = new HashMap<>();
         range("team-a").forEach(key -> keys.put(key.path("key").asText(), key));
         assertThat(keys.size()).isEqualTo(saved.size() - 3);

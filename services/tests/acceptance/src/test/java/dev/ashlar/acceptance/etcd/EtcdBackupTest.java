@@ -107,7 +107,8 @@ class EtcdBackupTest {
             }
             Ran again = AshlarCli.run(target.cluster(), "restore", "--resume", file);
             assertThat(again.exit()).as(again.output()).isZero();
-            assertThat(again.output()).contains("2 already existed; 3 keys of etcd's API");
+            assertThat(again.output())
+                    .contains("restored 0 keys, 2 already existed\n", "had finished in the keyspace team");
             assertThat(target.get(store, "later")).isEqualTo("new");
         }
     }

@@ -118,6 +118,8 @@ class AlertsTest {
         "AshlarCertificateExpires, ashlar_certificate_expiry_timestamp_seconds, NaN NaN NaN NaN NaN, 30m, 2h, 0",
         "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0x200,      30m, 80h, 1",
         "AshlarBackupMissing,      ashlar_backup_last_timestamp_seconds,        0+1800x200, 30m, 80h, 0",
+        "AshlarRestoreUnfinished,  ashlar_restore_unfinished,                   1x40,       1m,  31m, 1",
+        "AshlarRestoreUnfinished,  ashlar_restore_unfinished,                   1x20 0x20,  1m,  31m, 0",
         "AshlarArchiveDegraded,    ashlar_archive_warning,                      1x20,       1m,  16m, 1",
         "AshlarArchiveDegraded,    ashlar_archive_warning,                      1x9 0x9,    1m,  16m, 0",
         "AshlarArchiveGaps,        ashlar_archive_gap_seconds_total,            0+10x9,     1m,  9m,  1",

@@ -1,28 +1,21 @@
 package dev.ashlar.acceptance.release;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.acceptance.backup.AshlarCli;
 import dev.ashlar.acceptance.backup.AshlarCli.Ran;
+import dev.ashlar.acceptance.backup.RestoreProxy;
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -35,30 +28,48 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A restore is interrupted, and resumed after both the store and the command line have changed their version. */
-@Tag("release")
 class RestoreAcrossReleasesTest {
     @TempDir
     Path directory;
 
+    private Release release = Release.LAST;
+
     @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    @Tag("release")
     void theOtherVersionsResume(boolean isOldStore, boolean isOldCli) throws Exception {
+        interruptAndResume(isOldStore, isOldCli);
+    }
+
+    @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    @Tag("old-release")
+    void anOlderReleaseResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
+        release = Release.V0_3;
+        interruptAndResume(isOldStore, isOldCli);
+    }
+
+    private void interruptAndResume(boolean isOldStore, boolean isOldCli) throws Exception {
         Archive archive = Archive.unpack("backup-a94f0ffe", directory);
         String name = "restore-" + isOldStore + "-" + isOldCli;
         try (LocalCluster cluster = LocalCluster.start(name, new ClusterSize(1, 1, 1), settings(isOldStore))) {
             ServerProcess store = cluster.stores().getFirst();
             Http http = new Http(store.ports().url(), "");
-            cluster.await("the key table", () -> cluster.view(store).stream()
-                    .flatMap(view -> view.shards().stream())
-                    .anyMatch(shard -> shard.data().format() >= 4));
-            assertThat(interruptedRestore(isOldCli, http.url(), archive.backup())
-                            .output())
-                    .contains("continue with --resume");
+            awaitKeyTable(cluster);
+            interrupt(isOldCli, http.url(), "restore", archive.backup());
 
             store.kill();
             store.startFrom(build(!isOldStore));
             cluster.awaitReady(store);
-            succeeds(ashlar(!isOldCli, http.url(), "restore", "--resume", archive.backup()));
+            Ran resumed = ashlar(!isOldCli, http.url(), "restore", "--resume", archive.backup());
+
+            succeeds(resumed);
+            assertThat(resumed.output().contains("unverified"))
+                    .as(resumed.output())
+                    .isEqualTo(isOldCli && !isOldStore);
+            if (isOldCli && release.equals(Release.LAST)) {
+                resumeOneKeyspace(http, archive.backup());
+            }
 
             var expected = archive.expected();
             Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(http, store.etcdPort(), expected));
@@ -69,47 +80,66 @@ class RestoreAcrossReleasesTest {
         }
     }
 
-    /** Restores through a proxy that fails after the first request with rows. */
-    private static Ran interruptedRestore(boolean isOldCli, String store, Path backup) throws Exception {
-        AtomicBoolean isBroken = new AtomicBoolean();
-        HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        try (HttpClient client =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            proxy.createContext("/", exchange -> {
-                try (exchange) {
-                    byte[] body = exchange.getRequestBody().readAllBytes();
-                    if (isBroken.get()) {
-                        exchange.sendResponseHeaders(500, -1);
-                        return;
-                    }
-                    isBroken.set(exchange.getRequestURI().getPath().endsWith("/rows") && body.length > 0);
-                    HttpRequest request = HttpRequest.newBuilder(URI.create(store + exchange.getRequestURI()))
-                            .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body))
-                            .build();
-                    HttpResponse<byte[]> response = client.sendAsync(request, BodyHandlers.ofByteArray())
-                            .join();
-                    int length = response.body().length;
-                    exchange.sendResponseHeaders(response.statusCode(), length == 0 ? -1 : length);
-                    exchange.getResponseBody().write(response.body());
-                }
-            });
-            proxy.start();
-            Ran ran = ashlar(isOldCli, "http://127.0.0.1:" + proxy.getAddress().getPort(), "restore", backup);
-            assertThat(isBroken).as(ran.output()).isTrue();
-            return ran;
-        } finally {
-            proxy.stop(0);
+    @Test
+    @Tag("release")
+    void aLeaderThatCannotCountLeavesTheFiguresUnverified() throws Exception {
+        Archive archive = Archive.unpack("backup-a94f0ffe", directory);
+        try (LocalCluster cluster = LocalCluster.start("restore-mixed", ClusterSize.ONE_COORDINATOR, settings(true))) {
+            awaitKeyTable(cluster);
+            cluster.awaitPreferredLeaders();
+            ServerProcess leader = cluster.leaderOf("any");
+            ServerProcess upgraded = cluster.stores().stream()
+                    .filter(store -> store != leader)
+                    .findFirst()
+                    .orElseThrow();
+            upgraded.kill();
+            upgraded.startFrom(build(false));
+            cluster.awaitReady(upgraded);
+            Http http = new Http(upgraded.ports().url(), "");
+
+            Ran restore = ashlar(false, http.url(), "restore", archive.backup());
+
+            succeeds(restore);
+            assertThat(restore.output().contains("unverified") || cluster.leaderOf("any") != leader)
+                    .as(restore.output())
+                    .isTrue();
+            var expected = archive.expected();
+            Unavailable.retry("the keyspaces", () -> StoredKeyspace.checkAll(http, upgraded.etcdPort(), expected));
         }
     }
 
-    private static Ran ashlar(boolean isOld, String store, Object... arguments)
-            throws IOException, InterruptedException {
+    private static void awaitKeyTable(LocalCluster cluster) {
+        cluster.await("the key table", () -> cluster.view(cluster.stores().getFirst()).stream()
+                .flatMap(view -> view.shards().stream())
+                .anyMatch(shard -> shard.data().format() >= 4));
+    }
+
+    /** The last release begins the restore of one keyspace, and this version finishes it. */
+    private void resumeOneKeyspace(Http http, Path backup) throws Exception {
+        http.send("DELETE", "/v1/keyspaces/team-a", "").is(204);
+        interrupt(true, http.url(), "restore", backup, "--only-keyspace", "team-a");
+
+        assertThat(ashlar(false, http.url(), "restore", backup, "--resume").output())
+                .contains("nothing was changed", "--only-keyspace team-a --resume`");
+        succeeds(ashlar(false, http.url(), "restore", backup, "--only-keyspace", "team-a", "--resume"));
+    }
+
+    /** Restores through a proxy that fails after the first request with rows. */
+    private void interrupt(boolean isOldCli, String store, Object... arguments) throws Exception {
+        try (RestoreProxy proxy = new RestoreProxy(store)) {
+            proxy.at(RestoreProxy.KEY_ROWS, 1, () -> RestoreProxy.Fate.FAILS_AFTER);
+            assertThat(ashlar(isOldCli, proxy.url(), arguments).output()).contains("continue with --resume");
+            assertThat(proxy.isBroken()).isTrue();
+        }
+    }
+
+    private Ran ashlar(boolean isOld, String store, Object... arguments) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("-e", store, "--timeout", "2m"));
         Stream.of(arguments).map(Object::toString).forEach(words::add);
         if (!isOld) {
             return AshlarCli.run(store, words.toArray());
         }
-        String jar = Release.LAST.commandLine().toString();
+        String jar = release.commandLine().toString();
         words.addAll(0, List.of(Programs.java().toString(), "-XX:TieredStopAtLevel=1", "-jar", jar));
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
@@ -120,11 +150,11 @@ class RestoreAcrossReleasesTest {
         assertThat(ran.exit()).as(ran.output()).isZero();
     }
 
-    private static Programs build(boolean isOld) {
-        return isOld ? Release.LAST.services() : Programs.find();
+    private Programs build(boolean isOld) {
+        return isOld ? release.services() : Programs.find();
     }
 
-    private static Settings settings(boolean isOld) {
+    private Settings settings(boolean isOld) {
         return new Settings() {
             @Override
             public void apply(String name, Map<String, String> environment) {
@@ -133,7 +163,7 @@ class RestoreAcrossReleasesTest {
 
             @Override
             public Programs build() {
-                return RestoreAcrossReleasesTest.build(isOld);
+                return RestoreAcrossReleasesTest.this.build(isOld);
             }
         };
     }

@@ -78,6 +78,7 @@ public final class BackupCommand implements Command {
             int shards = backup.header().shards();
             long keys = backup.keys();
             ExcludedKeyspaces lacking = ExcludedKeyspaces.of(backup.header());
+            excluded.warnings(lacking).forEach(root.terminal().err()::println);
             to.println(
                     root.output() == OutputFormat.json
                             ? JsonValue.line(JsonValue.object(

@@ -7,12 +7,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-import dev.ashlar.backup.file.Contents;
 import dev.ashlar.backup.file.Progress;
-import dev.ashlar.backup.restore.KeyspaceRestore;
+import dev.ashlar.backup.restore.CommandLines;
+import dev.ashlar.backup.restore.Plan;
 import dev.ashlar.backup.restore.RefusedException;
+import dev.ashlar.backup.restore.Request;
 import dev.ashlar.backup.restore.Restore;
+import dev.ashlar.backup.restore.Step;
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.Command;
 import dev.ashlar.cli.ExitCode;
@@ -30,7 +33,7 @@ import dev.ashlar.common.syntax.Syntax;
 /** {@code ashlar restore}: a backup into an empty cluster, or one keyspace of it into a running one. */
 public final class RestoreCommand implements Command {
     private static final String ONLY = "--only-keyspace";
-    private static final String RESUME = "What was restored stays; continue with --resume.";
+    private static final List<String> CONNECTION = List.of("--endpoint", "--context", "--token-file", "--cacert");
     /** A stalled write gets its timeout after 10 s, so the usual 15 s would leave no room for a retry. */
     private static final long TIMEOUT_MS = 60_000;
 
@@ -52,8 +55,9 @@ public final class RestoreCommand implements Command {
                                 + " S3, and s3://BUCKET/FOLDER/ the newest backup with keys there.")
                 .flag(
                         "--resume",
-                        "Write only the keys that are missing, after an interrupted restore or a deletion. Keys with"
-                                + " other values stay as they are, and the exit code is then 3.")
+                        "Finish an interrupted restore. In a running cluster, write the deleted keyspaces and the missing"
+                                + " keys of /v1/kv. Keys with other values stay as they are, and the exit code is then 3.")
+                .flag("--dry-run", "Print the steps of the restore, or its refusal, and change nothing.")
                 .flag(
                         "--separate-apis",
                         "Restore keys that /v1/kv and etcd's API shared into a cluster with several shards, where each"
@@ -67,6 +71,9 @@ public final class RestoreCommand implements Command {
                         "--prefix",
                         "PREFIX",
                         "With --only-keyspace: create the missing keys with this prefix while the keyspace is in use.")
+                .flag(
+                        "--skip-leased",
+                        "With --prefix: leave out keys with a lease, such as locks that were released since.")
                 .option(
                         "--user",
                         "NAME[:PASSWORD]",
@@ -87,30 +94,21 @@ public final class RestoreCommand implements Command {
         Optional<String> user = user(session, given);
         long timeoutMs = session.timeoutMs(TIMEOUT_MS);
         String sortDirectory = session.terminal().variable("ASHLAR_SORT_DIR", System.getProperty("java.io.tmpdir"));
-        Restore.Options options = new Restore.Options(
-                given.has("--resume"),
-                given.has("--separate-apis"),
-                Duration.ofMillis(timeoutMs),
-                Optional.of(Path.of(sortDirectory)));
+        Restore.Settings settings =
+                new Restore.Settings(Duration.ofMillis(timeoutMs), Optional.of(Path.of(sortDirectory)));
         try (BackupSource source = BackupSource.of(
                         given.text("FILE"), Optional.of(ONLY).filter(given::has).map(given::text), session.terminal());
                 ApiClient stores = session.busyStores(timeoutMs)) {
-            if (given.has(ONLY)) {
-                return restoreKeyspace(session, given, stores, source, options, user);
+            Request request = request(session, given, user, source.name());
+            String label = given.has(ONLY) ? "" : "note: ";
+            Restore restore = new Restore(
+                    stores, source.file(), source.contents(), request, settings, note -> err.println(label + note));
+            Plan.Steps plan = restore.plan();
+            if (given.has("--dry-run")) {
+                return print(session, plan);
             }
-            Contents backup = source.contents();
-            Restore restore = new Restore(stores, source.file(), backup, options, note -> err.println("note: " + note));
-            restore.check().ifPresent(why -> {
-                throw new RefusedException(why);
-            });
             return report(
-                    session,
-                    write(err, progress -> {
-                        restore.begin();
-                        return restore.write(progress);
-                    }),
-                    options.resumes(),
-                    " To compare: `ashlar export --from FILE | ashlar diff -`.");
+                    session, write(err, restore, plan, request), given.has(given.has(ONLY) ? "--prefix" : "--resume"));
         } catch (RefusedException refused) {
             throw new CliException(ExitCode.REFUSED, refused.getMessage());
         } catch (IOException failed) {
@@ -125,6 +123,9 @@ public final class RestoreCommand implements Command {
             throw new CliException(
                     ExitCode.USAGE,
                     "--as and --prefix need " + ONLY + ", and --separate-apis does not go with it; nothing was sent");
+        }
+        if (given.has("--skip-leased") && !given.has("--prefix")) {
+            throw new CliException(ExitCode.USAGE, "--skip-leased needs --prefix; nothing was sent");
         }
         for (String option : List.of(ONLY, "--as")) {
             if (given.has(option) && !BackupItem.isKeyspaceName(given.text(option))) {
@@ -149,51 +150,54 @@ public final class RestoreCommand implements Command {
         return Optional.of(user.contains(":") ? user : user + ":" + password);
     }
 
-    private static int restoreKeyspace(
-            Session session,
-            Given given,
-            ApiClient stores,
-            BackupSource source,
-            Restore.Options options,
-            Optional<String> user)
+    private static Request request(Session session, Given given, Optional<String> user, String file) {
+        Optional<Request.Selection> only = Optional.ofNullable(given.text(ONLY))
+                .map(source -> new Request.Selection(
+                        source,
+                        given.text("--as", source),
+                        Optional.ofNullable(given.text("--prefix")),
+                        given.has("--skip-leased"),
+                        user));
+        List<String> connection = CONNECTION.stream()
+                .filter(session.given()::has)
+                .flatMap(option -> Stream.of(option, session.given().text(option)))
+                .toList();
+        return new Request(
+                given.has("--resume"), given.has("--separate-apis"), only, false, new CommandLines(connection, file));
+    }
+
+    private static int print(Session session, Plan.Steps plan) {
+        PrintStream out = session.terminal().out();
+        List<String> steps = plan.steps().stream().map(Step::text).toList();
+        if (session.output() == OutputFormat.json) {
+            out.println(JsonValue.line(JsonValue.object("steps", steps, "conflicts", plan.conflicts())));
+        } else {
+            steps.forEach(step -> out.println("would " + step));
+            plan.conflicts().forEach(conflict -> out.println("would report: " + conflict));
+            out.println("nothing was changed");
+        }
+        return ExitCode.OK.number();
+    }
+
+    private static Restore.Result write(PrintStream err, Restore restore, Plan.Steps plan, Request request)
             throws InterruptedException {
-        PrintStream err = session.terminal().err();
-        KeyspaceRestore restore = new KeyspaceRestore(
-                stores,
-                source.file(),
-                source.contents(),
-                given.text(ONLY),
-                given.text(given.has("--as") ? "--as" : ONLY),
-                err::println);
-        boolean isOfPrefix = given.has("--prefix");
-        Restore.Result result = write(
-                err,
-                progress -> isOfPrefix
-                        ? restore.prefix(given.text("--prefix"), user, progress)
-                        : restore.whole(options, progress));
-        return report(session, result, isOfPrefix, "");
-    }
-
-    /** The part of a restore that changes the cluster. */
-    @FunctionalInterface
-    private interface Writes {
-        Restore.Result run(Progress progress) throws IOException, InterruptedException;
-    }
-
-    private static Restore.Result write(PrintStream err, Writes writes) throws InterruptedException {
+        String resume = "What was restored stays; continue with --resume: " + request.resumeCommand();
         try {
-            return writes.run(Progress.onTerminal(err, "restore"));
+            return restore.run(plan, Progress.onTerminal(err, "restore"));
         } catch (IOException changed) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "the backup changed while it was read: " + FileTrouble.of(changed) + ". " + RESUME);
+                    "the backup changed while it was read: " + FileTrouble.of(changed) + ". " + resume);
         } catch (AshlarException failed) {
-            err.println("the restore was interrupted. " + RESUME);
+            err.println("the restore was interrupted. " + resume);
             throw failed;
         }
     }
 
-    private static int report(Session session, Restore.Result result, boolean resumed, String advice) {
+    private static int report(Session session, Restore.Result result, boolean resumed) {
+        if (!result.isVerified()) {
+            session.terminal().err().println("note: " + Restore.UNVERIFIED);
+        }
         long etcdKeys = result.etcdKeys();
         List<String> counts = new ArrayList<>();
         if (result.created() + result.present() > 0 || etcdKeys == 0) {
@@ -210,14 +214,16 @@ public final class RestoreCommand implements Command {
                 "were_there",
                 result.present(),
                 "etcd_keys",
-                etcdKeys == 0 ? null : etcdKeys));
+                etcdKeys == 0 ? null : etcdKeys,
+                "unverified",
+                result.isVerified() ? null : true));
         session.terminal().out().println(session.output() == OutputFormat.json ? json : text);
         if (!result.conflicts().isEmpty()) {
             session.terminal().out().flush();
             throw new CliException(
                     ExitCode.REFUSED,
                     String.join("; ", result.conflicts())
-                            + ". Nothing was overwritten, and everything else was restored." + advice);
+                            + ". Nothing was overwritten, and everything else was restored.");
         }
         return ExitCode.OK.number();
     }

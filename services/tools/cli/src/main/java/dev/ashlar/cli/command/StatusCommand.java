@@ -70,13 +70,17 @@ public final class StatusCommand implements Command {
                     problem -> root.terminal().err().println("ashlar: " + ValuePreview.printable(problem)));
         } else {
             ClusterTables.print(view, KeyspaceLine.of(keyspaces), root.terminal());
-            if (!keyspaceProblems.isEmpty()) {
-                root.terminal().out().println("\nproblems of keyspaces:");
-                keyspaceProblems.forEach(
-                        problem -> root.terminal().out().println("  - " + ValuePreview.printable(problem)));
-            }
+            print("problems of keyspaces", keyspaceProblems);
+            print("unfinished restores, which stop every backup", KeyspaceLine.unfinishedRestores(keyspaces));
         }
         return (check && !(Health.isOk(view) && keyspaceProblems.isEmpty()) ? ExitCode.NO : ExitCode.OK).number();
+    }
+
+    private void print(String heading, List<String> lines) {
+        if (!lines.isEmpty()) {
+            root.terminal().out().println("\n" + heading + ":");
+            lines.forEach(line -> root.terminal().out().println("  - " + ValuePreview.printable(line)));
+        }
     }
 
     /** The list of keyspaces; nothing from a server that cannot provide it now, or to this caller. */

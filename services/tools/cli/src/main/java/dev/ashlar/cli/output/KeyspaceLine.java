@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.common.backup.UnfinishedRestore;
 
 /** Line of {@code ashlar status} about the keyspaces of etcd's API. */
 public final class KeyspaceLine {
@@ -58,6 +59,22 @@ public final class KeyspaceLine {
         }
         list.path("problems").forEach(problem -> problems.add(problem.asText()));
         return problems;
+    }
+
+    /** The restores that stop every backup, with the commands that finish them. */
+    public static List<String> unfinishedRestores(JsonValue list) {
+        boolean isOfCluster = list.path("keys_closed").asBoolean();
+        List<String> restores = new ArrayList<>();
+        for (JsonValue keyspace : list.path("keyspaces")) {
+            String name = keyspace.path("name").asText();
+            String state = keyspace.path("state").asText();
+            if (name.equals("default")) {
+                isOfCluster = state.equals("restoring") || (isOfCluster && !state.equals("migrating"));
+            } else if (state.equals("restoring")) {
+                restores.add("keyspace " + name + " is closed. " + UnfinishedRestore.ofKeyspace(name));
+            }
+        }
+        return isOfCluster ? List.of("the cluster's keys are closed. " + UnfinishedRestore.OF_CLUSTER) : restores;
     }
 
     /** How much of its quota a keyspace has used; -1 without a quota. */

@@ -1,0 +1,159 @@
+package dev.ashlar.backup.restore;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.LongConsumer;
+
+import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Problem;
+import dev.ashlar.common.backup.KeyOutcome;
+
+/**
+ * Client of {@code /v1/keyspaces/{name}/rows}. Every request may be sent twice. An older store refuses a parameter that it
+ * does not know with 400, which is how each addition is negotiated. Thread-safe.
+ */
+final class KeyspaceRows {
+    /** The keyspace no longer exists. Another one may have its name. */
+    static final class DeletedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        DeletedException(String name) {
+            super("the keyspace " + name + " was deleted during its restore");
+        }
+    }
+
+    /** @param expiring those of the keys that have a ttl of {@code /v1/kv} */
+    record Count(long keys, long expiring) {}
+
+    private final ApiClient stores;
+    private final String name;
+    private volatile OptionalInt number;
+
+    /** @param number binds the requests to one keyspace, since a number is never used again */
+    KeyspaceRows(ApiClient stores, String name, OptionalInt number) {
+        this.stores = stores;
+        this.name = name;
+        this.number = number;
+    }
+
+    static OptionalInt numberIn(JsonValue keyspace) {
+        return keyspace.has("number") ? OptionalInt.of(keyspace.path("number").asInt()) : OptionalInt.empty();
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Asks whether the keyspace would accept a restore. The status is a success, 404 or 409. */
+    Answer check(String restoreId, boolean endsLeases) throws InterruptedException {
+        Answer response = sendFirst(restoreId + "&check=true", endsLeases);
+        return response.status() == 404 || response.status() == 409 ? response : succeeded(response);
+    }
+
+    /** Closes the keyspace to clients. */
+    void begin(String restoreId, boolean endsLeases) throws InterruptedException {
+        succeeded(sendFirst(restoreId, endsLeases));
+    }
+
+    void write(String restoreId, List<byte[]> rows) throws InterruptedException {
+        succeeded(send(restoreId, rows, Optional.empty()));
+    }
+
+    /** Counts the keys, page by page. Empty if the store or the leader is older than 0.5.0. */
+    Optional<Count> count(LongConsumer counted) throws InterruptedException {
+        Count sum = new Count(0, 0);
+        List<byte[]> after = List.of();
+        while (true) {
+            Answer response = send(RestoreId.NONE + "&count=true", after, Optional.empty());
+            if (response.status() == 400) {
+                return Optional.empty();
+            }
+            JsonValue page = JsonValue.of(succeeded(response));
+            sum = new Count(
+                    sum.keys + page.path("keys").asLong(),
+                    sum.expiring + page.path("expiring_keys").asLong());
+            counted.accept(sum.keys);
+            if (page.path("last_key").asText().isEmpty()) {
+                return Optional.of(sum);
+            }
+            after = List.of(EtcdRow.ofKey(
+                    Base64.getDecoder().decode(page.path("last_key").asText())));
+        }
+    }
+
+    /** Asks which keys exist. Empty if the store is older than 0.5.0, or the login does not suffice. */
+    Optional<List<KeyOutcome>> lookUp(List<byte[]> rows, Optional<String> login)
+            throws IOException, InterruptedException {
+        List<byte[]> names = new ArrayList<>();
+        for (byte[] row : rows) {
+            names.add(EtcdRow.ofKey(new EtcdRow(row).key()));
+        }
+        Answer response = send(RestoreId.NONE + "&missing=true&check=true", names, login);
+        return response.status() == 400 || response.status() == 403
+                ? Optional.empty()
+                : Optional.of(outcomes(response));
+    }
+
+    /** Creates the keys that the keyspace lacks, while it serves its clients. */
+    List<KeyOutcome> createMissing(List<byte[]> rows, Optional<String> login) throws InterruptedException {
+        Answer response = send(RestoreId.NONE + "&missing=true", rows, login);
+        if (response.status() == 400) {
+            throw new RefusedException(
+                    Problem.of(response).getMessage() + " The restore of a prefix needs stores of 0.4.0 or later.");
+        }
+        return outcomes(response);
+    }
+
+    private List<KeyOutcome> outcomes(Answer response) {
+        return new String(succeeded(response).body(), StandardCharsets.UTF_8)
+                .lines()
+                .map(KeyOutcome::valueOf)
+                .toList();
+    }
+
+    private Answer succeeded(Answer response) {
+        if (!response.ok()) {
+            throw response.status() == 404 ? new DeletedException(name) : Problem.of(response);
+        }
+        return response;
+    }
+
+    private Answer sendFirst(String query, boolean endsLeases) throws InterruptedException {
+        Answer response = send(query + (endsLeases ? "&end_leases=true" : ""), List.of(), Optional.empty());
+        return endsLeases && response.status() == 400 ? sendFirst(query, false) : response;
+    }
+
+    private Answer send(String query, List<byte[]> rows, Optional<String> login) throws InterruptedException {
+        ByteBuffer body = ByteBuffer.allocate(
+                rows.stream().mapToInt(row -> Integer.BYTES + row.length).sum());
+        rows.forEach(row -> body.putInt(row.length).put(row));
+        Map<String, String> headers = new HashMap<>(Map.of("Content-Type", "application/octet-stream"));
+        login.ifPresent(user -> headers.put(
+                KeyOutcome.USER_HEADER, Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8))));
+        OptionalInt bound = number;
+        String path = "/v1/keyspaces/" + name + "/rows?backup=" + query
+                + (bound.isPresent() ? "&number=" + bound.getAsInt() : "");
+        Answer response = stores.send(
+                new Call("POST", path, headers, rows.isEmpty() ? Optional.empty() : Optional.of(body.array())));
+        if (bound.isPresent()
+                && response.status() == 400
+                && Problem.of(response).getMessage().contains("'number'")) {
+            // During an upgrade, one address may lead to stores of both releases.
+            number = OptionalInt.empty();
+            return send(query, rows, login);
+        }
+        return response;
+    }
+}

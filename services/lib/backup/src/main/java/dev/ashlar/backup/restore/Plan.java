@@ -1,0 +1,17 @@
+package dev.ashlar.backup.restore;
+
+import java.util.List;
+
+/** What a restore will do, or why it does nothing. */
+public sealed interface Plan {
+    record Refusal(String why) implements Plan {}
+
+    /** A refusal that may pass. A compaction ends by itself, while other causes may need an operator. */
+    record Wait(String why, boolean isForCompaction) implements Plan {}
+
+    /**
+     * @param notes what the user should know about a restore that succeeds
+     * @param conflicts what is not restored because the cluster has other data in its place
+     */
+    record Steps(List<Step> steps, List<String> notes, List<String> conflicts) implements Plan {}
+}

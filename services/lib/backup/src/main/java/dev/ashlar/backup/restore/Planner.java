@@ -1,0 +1,456 @@
+package dev.ashlar.backup.restore;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.restore.Request.Selection;
+import dev.ashlar.backup.restore.Target.Keyspace;
+import dev.ashlar.backup.restore.Target.State;
+import dev.ashlar.common.backup.BackupItem;
+
+import static dev.ashlar.backup.file.Contents.DEFAULT;
+
+/** The decisions of a restore, as a pure function of the backup, the request and the state of the cluster. */
+final class Planner {
+    private static final String UNCHANGED = "; nothing was changed. ";
+
+    private final Contents backup;
+    private final Request request;
+    private final Target target;
+    private final CommandLines commands;
+    private final List<Step> steps = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> conflicts = new ArrayList<>();
+    /** The keyspaces that the steps close. */
+    private final List<String> closed = new ArrayList<>();
+
+    private Planner(Contents backup, Request request, Target target) {
+        this.backup = backup;
+        this.request = request;
+        this.target = target;
+        this.commands = request.commands();
+    }
+
+    static Plan plan(Contents backup, Request request, Target target) {
+        if (target.shards() == 0) {
+            return new Plan.Wait("the cluster has no shards yet; nothing was changed", false);
+        }
+        Planner planner = new Planner(backup, request, target);
+        return request.keyspace(backup, target.shards())
+                .map(planner::oneKeyspace)
+                .orElseGet(planner::cluster);
+    }
+
+    // ---- A restore that includes /v1/kv
+
+    private Plan cluster() {
+        List<String> names = request.keyspaces(backup, target.hasOneKeyTable());
+        boolean isInterrupted =
+                target.isClosed() || is(DEFAULT, State.UNFINISHED) || (request.isJob() && request.resumes());
+        boolean isRunning = request.resumes()
+                && !isInterrupted
+                && (target.lastingKey().isPresent() || names.stream().anyMatch(this::hasData));
+        return otherRestore(names, isInterrupted)
+                .or(this::wrongShards)
+                .or(() -> request.resumes() ? Optional.empty() : notEmpty(names))
+                .or(() -> backup.keyspaces().isEmpty() ? Optional.empty() : notReady(names))
+                .or(() -> isRunning ? noRoom(DEFAULT) : Optional.empty())
+                .orElseGet(() -> clusterSteps(names, isInterrupted, isRunning));
+    }
+
+    /** With {@code --resume} the operator may mean any unfinished restore, also one of a keyspace that the backup lacks. */
+    private Optional<Plan> otherRestore(List<String> names, boolean isInterrupted) {
+        boolean mayMeanAny =
+                request.resumes() && !isInterrupted && request.only().isEmpty();
+        return target.keyspaces().keySet().stream()
+                .filter(name -> mayMeanAny || name.equals(DEFAULT) || names.contains(name))
+                .filter(name -> is(name, State.UNFINISHED)
+                        && !keyspace(name).restoreId().equals(request.id(backup)))
+                .findFirst()
+                .map(this::unfinished);
+    }
+
+    private Optional<Plan> wrongShards() {
+        if (request.only().isPresent()) {
+            String source = request.only().get().source();
+            if (backup.keyspace(source).isEmpty()) {
+                return Optional.of(notSaved(source));
+            }
+            if (!source.equals(DEFAULT) || backup.header().shards() > 1) {
+                return refuse(
+                        "in this cluster the keyspace default has the keys of /v1/kv, so it takes only the keyspace"
+                                + " default of a backup with one shard" + UNCHANGED + alternatives(source, DEFAULT));
+            }
+        }
+        if (target.collision().isPresent()) {
+            return refuse("the backup has " + backup.header().shards() + " shards, and the key "
+                    + target.collision().get()
+                    + " has one value or expiry in /v1/kv and another in etcd's keyspace default. With one shard"
+                    + " both APIs share their keys, so one value would be lost" + UNCHANGED
+                    + "Restore into a cluster with more than one shard.");
+        }
+        if (separates() && !request.separatesApis() && !backup.isHttpOnly()) {
+            return refuse("in the backup /v1/kv and etcd's keyspace default share their keys, which needs one shard,"
+                    + " and this cluster has " + target.shards() + " shards" + UNCHANGED
+                    + "Restore into a cluster with one shard, or accept that each API has its own keys from now on: "
+                    + commands.restore(Optional.empty(), request.resumes(), true)
+                    + " (in a Job: ASHLAR_SEPARATE_APIS=true).");
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Plan> notEmpty(List<String> names) {
+        if (target.isClosed()) {
+            return refuse("another restore is running, or was interrupted" + UNCHANGED
+                    + "Finish an interrupted one with " + request.resumeCommand() + ".");
+        }
+        if (target.lastingKey().isPresent()) {
+            return refuse("the cluster holds keys (" + target.lastingKey().get() + ", for example)" + UNCHANGED
+                    + "Restore into an empty cluster, or write the missing keys and keyspaces with "
+                    + request.resumeCommand() + ".");
+        }
+        return names.stream()
+                .filter(name ->
+                        !backup.keyspaces().isEmpty() && !is(name, State.NOT_READY) && !takesBackup(name, false))
+                .findFirst()
+                .map(name -> new Plan.Refusal(notAccepted(name)));
+    }
+
+    private Plan clusterSteps(List<String> names, boolean isInterrupted, boolean isRunning) {
+        if (request.isJob() && request.resumes() && !target.isClosed() && is(DEFAULT, State.FINISHED)) {
+            // Only the Job's last mark is missing, and clients may have deleted keys since.
+            steps.add(new Step.LookUpKeys());
+            return steps();
+        }
+        for (String name : names) {
+            if (!takesBackup(name, isRunning)) {
+                leaveAlone(name);
+                continue;
+            }
+            if (!isRunning || is(name, State.MISSING)) {
+                backup.keyspace(name).flatMap(Contents.Keyspace::limits).ifPresent(limits -> setLimits(name, limits));
+            }
+            close(
+                    name,
+                    request.id(backup),
+                    request.only().isEmpty()
+                            && (!request.resumes() || keyspace(name).hasOnlyLeases()));
+        }
+        if (!isRunning) {
+            steps.add(new Step.RaiseRevisions(isInterrupted));
+            if (request.isJob() && !request.resumes()) {
+                steps.add(new Step.MarkBegun());
+            }
+            steps.add(new Step.CloseKeys());
+        } else if (!target.clusterId().equals(backup.header().clusterId()) && !is(DEFAULT, State.FINISHED)) {
+            notes.add("the cluster is in use, so it keeps its revisions. Unless an earlier restore has raised them,"
+                    + " its ETags and fencing tokens may repeat those of the saved cluster");
+        }
+        long rowBytes = closed.stream().mapToLong(backup::rowBytes).sum();
+        checkDisks(isInterrupted ? 0 : Math.max(rowBytes, isRunning ? 0 : backup.keyBytes() / target.shards()));
+        writeAll();
+        countAndOpen();
+        if (!isRunning) {
+            steps.add(new Step.OpenKeys());
+        }
+        return steps();
+    }
+
+    /** Whether a keyspace shows that the cluster is in use. Leases alone may be those of clients that came early. */
+    private boolean hasData(String name) {
+        return is(name, State.FINISHED)
+                || (is(name, State.IN_USE) && !keyspace(name).hasOnlyLeases());
+    }
+
+    private boolean takesBackup(String name, boolean isRunning) {
+        boolean canBeEmptied = keyspace(name).hasOnlyLeases() && request.only().isEmpty();
+        return switch (keyspace(name).state()) {
+            case MISSING, UNFINISHED -> true;
+            case EMPTY -> !isRunning || isOnlyCreated(name);
+            case BEGUN -> request.resumes();
+            case FINISHED -> canBeEmptied && !request.resumes();
+            case IN_USE -> canBeEmptied && !isRunning;
+            case NOT_READY -> false;
+        };
+    }
+
+    /** Whether a keyspace is as an attempt leaves it that ends right after creating it. */
+    private boolean isOnlyCreated(String name) {
+        Target.Listed listed = keyspace(name).listed();
+        return !name.equals(DEFAULT)
+                && listed.revision() == 1
+                && backup.keyspace(name)
+                        .filter(Contents.Keyspace::hasRows)
+                        .flatMap(Contents.Keyspace::limits)
+                        .filter(limits -> limits.keyspaceQuotaBytes() == listed.quotaBytes())
+                        .isPresent();
+    }
+
+    private void leaveAlone(String name) {
+        if (backup.keyspace(name).filter(saved -> saved.keys() > 0).isEmpty()) {
+            return;
+        }
+        if (name.equals(DEFAULT) && backup.sharesKeys() && !separates()) {
+            notes.add("the keyspace default is in use, so it keeps its revision, users and leases, and gets only the"
+                    + " keys that /v1/kv can write");
+        } else if (is(name, State.FINISHED)) {
+            notes.add(hadFinished(name) + ", so it stays as it is. " + bringBack(name, name));
+        } else {
+            conflicts.add("the keyspace " + name + " has other data or clients, and got none of its keys. "
+                    + bringBack(name, name));
+        }
+    }
+
+    private void writeAll() {
+        boolean writesDefault = closed.contains(DEFAULT);
+        boolean leavesDefaultEmpty = separates() && request.separatesApis() && backup.keysOfDefault() == 0;
+        if (leavesDefaultEmpty) {
+            notes.add("with several shards the keyspace default begins empty, since no client of etcd's API had"
+                    + " written to it. All keys are in /v1/kv");
+        } else if (separates() && backup.isHttpOnly() && writesDefault) {
+            notes.add("with several shards each API has its own keys. etcd's keyspace default gets a copy of the keys"
+                    + " without a ttl, and will not see later writes to /v1/kv");
+        }
+        if (backup.lacksRowsOfSharedKeys() && writesDefault && !leavesDefaultEmpty) {
+            notes.add("the backup lacks etcd's revisions of the keys of /v1/kv, so they get version 1, and the"
+                    + " backup's revision " + backup.revisionOfDefault() + " as create_revision and mod_revision");
+        }
+        steps.add(
+                new Step.WriteAll(leased(writesDefault), writesDefault && target.hasOneKeyTable(), leavesDefaultEmpty));
+    }
+
+    private Step.Leased leased(boolean writesDefault) {
+        if (separates()) {
+            return Step.Leased.LEFT_OUT;
+        }
+        if (!writesDefault) {
+            return Step.Leased.LOOKED_UP;
+        }
+        return is(DEFAULT, State.BEGUN) ? Step.Leased.BY_ROWS : Step.Leased.WRITTEN;
+    }
+
+    /** Whether keys that both APIs shared become separate ones. */
+    private boolean separates() {
+        return backup.sharesKeys() && target.shards() > 1;
+    }
+
+    // ---- One keyspace
+
+    private Plan oneKeyspace(Selection only) {
+        String name = only.target();
+        if (is(name, State.UNFINISHED)) {
+            return resumedSource(only)
+                    .map(source -> write(source, name, keyspace(name).restoreId()))
+                    .orElseGet(() -> unfinished(name));
+        }
+        if (backup.keyspace(only.source()).isEmpty()) {
+            return notSaved(only.source());
+        }
+        if (separates() && only.source().equals(DEFAULT) && name.equals(DEFAULT)) {
+            notes.add("with several shards each API has its own keys, so /v1/kv gets none of these");
+        }
+        return notReady(List.of(name))
+                .orElseGet(() -> only.prefix().isPresent() ? prefix(only) : wholeKeyspace(only.source(), name));
+    }
+
+    /**
+     * The stores' advice can name only the keyspace in the cluster. So that name also resumes a restore that began with
+     * {@code --as} or with the whole file, unless it stands for other data in the backup.
+     */
+    private Optional<String> resumedSource(Selection only) {
+        boolean isAmbiguous = !only.source().equals(only.target())
+                || backup.keyspace(only.source()).isPresent();
+        return sourceOf(only.target())
+                .filter(_ -> request.resumes() && only.prefix().isEmpty() && !isPartOfClusterRestore(only.target()))
+                .filter(source -> source.equals(only.source()) || !isAmbiguous);
+    }
+
+    private Plan wholeKeyspace(String source, String name) {
+        if (is(name, State.MISSING) || is(name, State.EMPTY) || (is(name, State.BEGUN) && request.resumes())) {
+            // A backup has no item for a default without limits.
+            setLimits(
+                    name,
+                    backup.keyspace(source)
+                            .flatMap(Contents.Keyspace::limits)
+                            .orElseGet(() -> BackupItem.keyspace(source, 0, 0)));
+            checkDisks(backup.rowBytes(source));
+            return write(source, name, request.id(backup));
+        }
+        if (!is(name, State.FINISHED) || !request.resumes()) {
+            return new Plan.Refusal("the keyspace " + name + " is not empty: it has other data" + UNCHANGED
+                    + alternatives(source, name));
+        }
+        if (target.demand()
+                .filter(demand -> demand.isExact() && demand.bytes() > 0)
+                .isPresent()) {
+            return new Plan.Refusal(
+                    hadFinished(name) + ", and keys were deleted since" + UNCHANGED + bringBack(source, name) + ".");
+        }
+        // The response to the last row may have been lost, and a script resumes until it succeeds.
+        notes.add(hadFinished(name) + UNCHANGED + bringBack(source, name));
+        return steps();
+    }
+
+    private Plan write(String source, String name, String restoreId) {
+        close(name, restoreId, false);
+        steps.add(new Step.WriteKeyspace(source, name));
+        countAndOpen();
+        return steps();
+    }
+
+    private Plan prefix(Selection only) {
+        String name = only.target();
+        if (is(name, State.MISSING)) {
+            return new Plan.Refusal("the cluster has no keyspace " + name + UNCHANGED + "Restore all of it with "
+                    + commands.restore(Selection.whole(only.source(), name), false) + ", or first run "
+                    + commands.of("keyspace", "create", name) + ".");
+        }
+        long savedBytes = target.demand().orElseThrow().savedBytes();
+        if (savedBytes == 0) {
+            return new Plan.Refusal("the keyspace " + only.source()
+                    + " of the backup has no key with that prefix; nothing was changed");
+        }
+        Target.Listed listed = keyspace(name).listed();
+        steps.add(new Step.WritePrefix(
+                only,
+                savedBytes,
+                listed.number(),
+                listed.requestsPerS(),
+                name.equals(DEFAULT) && target.shards() == 1));
+        return noRoom(name).orElseGet(this::steps);
+    }
+
+    // ---- Steps and refusals of both
+
+    /** A keyspace in which the restore has begun got its limits before, and the operator may have changed them since. */
+    private void setLimits(String name, BackupItem limits) {
+        if (!is(name, State.UNFINISHED) && !is(name, State.BEGUN)) {
+            steps.add(new Step.SetLimits(
+                    name, is(name, State.MISSING), limits.keyspaceQuotaBytes(), limits.keyspaceRequestsPerS()));
+        }
+    }
+
+    private void close(String name, String restoreId, boolean endsLeases) {
+        closed.add(name);
+        steps.add(new Step.Close(name, keyspace(name).listed().number(), restoreId, endsLeases));
+    }
+
+    /** A store makes no backup while {@code default} is being restored, so {@code default} opens last. */
+    private void countAndOpen() {
+        closed.forEach(name -> steps.add(new Step.Count(name)));
+        closed.reversed().forEach(name -> steps.add(new Step.Open(name)));
+    }
+
+    private Plan steps() {
+        return new Plan.Steps(List.copyOf(steps), List.copyOf(notes), List.copyOf(conflicts));
+    }
+
+    /** The stores compress their files, so a size above the free space is no reason to refuse. */
+    private void checkDisks(long bytes) {
+        if (bytes > Math.max(0, target.freeBytes())) {
+            notes.add("a disk may fill up: the data has " + bytes
+                    + " bytes before compression, and a store has room for " + target.freeBytes());
+        }
+    }
+
+    private Optional<Plan> noRoom(String name) {
+        long bytes = target.demand().map(Target.Demand::bytes).orElse(0L);
+        if (bytes == 0 || keyspace(name).listed().hasRoomFor(bytes)) {
+            return Optional.empty();
+        }
+        Target.Listed listed = keyspace(name).listed();
+        String usage =
+                "the keyspace " + name + " uses " + listed.bytes() + " bytes of its quota of " + listed.quotaBytes();
+        if (!target.demand().orElseThrow().isExact()) {
+            notes.add("the room is unverified, since the stores do not say which keys are missing: " + usage
+                    + ", and all keys need " + bytes);
+            return Optional.empty();
+        }
+        long quotaMib = Math.ceilDiv(Math.max(listed.quotaBytes(), listed.bytes()) + bytes, 1 << 20);
+        String why = usage + ", and the missing keys need " + bytes + " more" + UNCHANGED
+                + "Deleted values count until a compaction. Discard the keyspace's history with "
+                + commands.of("keyspace", "compact", name) + ", or raise the quota with "
+                + commands.of("keyspace", "create", name, "--quota", quotaMib + "MiB") + ". Then repeat the restore.";
+        return Optional.of(listed.isCleaning() ? new Plan.Wait(why, true) : new Plan.Refusal(why));
+    }
+
+    private Optional<Plan> notReady(List<String> names) {
+        return names.stream()
+                .filter(name -> is(name, State.NOT_READY))
+                .findFirst()
+                .map(name -> new Plan.Wait(notAccepted(name), false));
+    }
+
+    private Plan unfinished(String name) {
+        String what = "the keyspace " + name + " has an unfinished restore";
+        String giveUp = name.equals(DEFAULT)
+                ? ", or begin again with a new cluster."
+                : ", or give it up with " + commands.of("keyspace", "delete", name) + ".";
+        Optional<String> source = sourceOf(name);
+        if (source.isEmpty()) {
+            Optional<Selection> only = Optional.of(Selection.whole(name, name)).filter(_ -> !name.equals(DEFAULT));
+            return new Plan.Refusal(what + " of another backup" + UNCHANGED + "Finish it with that backup as FILE in "
+                    + new CommandLines(commands.connection(), "FILE").restore(only, true, false) + giveUp);
+        }
+        String command = isPartOfClusterRestore(name)
+                ? commands.restore(Optional.empty(), true, request.separatesApis())
+                : commands.restore(Selection.whole(source.get(), name), true);
+        return new Plan.Refusal(what + UNCHANGED + "Unless it is still running, finish it with " + command + giveUp);
+    }
+
+    /** The backup's keyspace from which an unfinished restore has its rows; empty for another backup. */
+    private Optional<String> sourceOf(String name) {
+        String id = keyspace(name).restoreId();
+        return id.equals(RestoreId.of(backup))
+                ? Optional.of(name)
+                : backup.keyspaces().stream()
+                        .map(Contents.Keyspace::name)
+                        .filter(source -> RestoreId.of(backup, source).equals(id))
+                        .findFirst();
+    }
+
+    private boolean isPartOfClusterRestore(String name) {
+        return Stream.of(name, DEFAULT)
+                .allMatch(each ->
+                        is(each, State.UNFINISHED) && keyspace(each).restoreId().equals(RestoreId.of(backup)));
+    }
+
+    private String notAccepted(String name) {
+        return "the backup has the keyspace " + name
+                + " of etcd's API, which this cluster does not accept. Nothing was sent: "
+                + keyspace(name).why();
+    }
+
+    private String alternatives(String source, String name) {
+        String beside = BackupItem.isKeyspaceName(name + "-restored") ? name + "-restored" : "restored";
+        return bringBack(source, name) + ", or restore beside it with "
+                + commands.restore(Selection.whole(source, beside), false) + ".";
+    }
+
+    private String bringBack(String source, String name) {
+        return "Bring its deleted keys back with " + commands.restore(Selection.deletedKeys(source, name), false);
+    }
+
+    private static String hadFinished(String name) {
+        return "the restore of this backup had finished in the keyspace " + name;
+    }
+
+    private static Plan notSaved(String source) {
+        return new Plan.Refusal("the backup has no keyspace " + source + "; nothing was changed");
+    }
+
+    private static Optional<Plan> refuse(String why) {
+        return Optional.of(new Plan.Refusal(why));
+    }
+
+    private Keyspace keyspace(String name) {
+        return target.keyspaces().get(name);
+    }
+
+    private boolean is(String name, State state) {
+        return target.keyspaces().containsKey(name) && keyspace(name).state() == state;
+    }
+}

@@ -1,0 +1,72 @@
+package dev.ashlar.backup.restore;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.common.backup.BackupItem;
+
+/**
+ * What the user asks of a restore.
+ *
+ * @param resumes whether the target may have keys: of an interrupted restore, or because only some are missing
+ * @param separatesApis whether keys that both APIs share may be restored into a cluster with several shards
+ * @param only the keyspace to restore; empty for the whole backup
+ * @param isJob whether the restore keeps its state in the cluster. It then resumes only what it has begun itself
+ */
+public record Request(
+        boolean resumes, boolean separatesApis, Optional<Selection> only, boolean isJob, CommandLines commands) {
+    /**
+     * @param source name of the keyspace in the backup
+     * @param target name of the keyspace in the cluster
+     * @param prefix present if only the missing keys with this prefix are created, while the keyspace is in use
+     * @param skipsLeased whether such keys are left out if they have a lease
+     * @param login {@code NAME:PASSWORD} of one of etcd's users
+     */
+    public record Selection(
+            String source, String target, Optional<String> prefix, boolean skipsLeased, Optional<String> login) {
+        static Selection whole(String source, String target) {
+            return new Selection(source, target, Optional.empty(), false, Optional.empty());
+        }
+
+        /** All missing keys of a keyspace, except those with a lease. */
+        static Selection deletedKeys(String source, String target) {
+            return new Selection(source, target, Optional.of(""), true, Optional.empty());
+        }
+    }
+
+    /** The command that continues this restore. */
+    public String resumeCommand() {
+        return commands.restore(only, true, separatesApis);
+    }
+
+    /** The only keyspace to write; empty if the restore includes {@code /v1/kv}, as default does with one shard. */
+    Optional<Selection> keyspace(Contents backup, int shards) {
+        if (only.isEmpty() && backup.isSnapshotOfNamedKeyspace()) {
+            return backup.keyspaces().stream().findFirst().map(saved -> Selection.whole(saved.name(), saved.name()));
+        }
+        return only.filter(
+                one -> one.prefix().isPresent() || shards > 1 || !one.target().equals(Contents.DEFAULT));
+    }
+
+    /** The keyspaces of a restore that includes {@code /v1/kv}, with {@code default} first. */
+    List<String> keyspaces(Contents backup, boolean hasOneKeyTable) {
+        // Clients of etcd's API would see the keys of /v1/kv arrive, so even a backup without keyspaces closes default.
+        if (backup.keyspaces().isEmpty() && !hasOneKeyTable) {
+            return List.of();
+        }
+        Stream<String> saved =
+                only.isPresent() ? Stream.empty() : backup.keyspaces().stream().map(Contents.Keyspace::name);
+        return Stream.concat(Stream.of(Contents.DEFAULT), saved).distinct().toList();
+    }
+
+    /** Whether an item is a key for {@code /v1/kv}. The Job's mark describes the cluster that contains it. */
+    boolean takes(BackupItem item) {
+        return !item.isOfKeyspace() && !(isJob && item.key().equals(Contents.RESTORE_MARK));
+    }
+
+    String id(Contents backup) {
+        return only.map(one -> RestoreId.of(backup, one.source())).orElseGet(() -> RestoreId.of(backup));
+    }
+}

@@ -1,0 +1,270 @@
+package dev.ashlar.backup.restore;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.file.EtcdRow;
+import dev.ashlar.backup.restore.Request.Selection;
+import dev.ashlar.backup.restore.Target.Demand;
+import dev.ashlar.backup.restore.Target.Listed;
+import dev.ashlar.backup.restore.Target.State;
+import dev.ashlar.client.http.Answer;
+import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.JsonValue;
+import dev.ashlar.client.http.Paths;
+import dev.ashlar.client.http.Problem;
+
+/** Reads the {@link Target} of a restore from stores of any release. It changes nothing. */
+final class Survey {
+    /** Stores refuse a keyspace that is in use with the code of a cluster that is not finalized, and these words. */
+    private static final String IN_USE = "has other data";
+    /** From data format 4 on, that refusal has these words if the data is that of a restore which has not ended. */
+    private static final String UNFINISHED = "unfinished restore";
+
+    private static final String RESTORING = "restoring";
+
+    private final ApiClient stores;
+    private final Path file;
+    private final Contents backup;
+    private final Request request;
+
+    Survey(ApiClient stores, Path file, Contents backup, Request request) {
+        this.stores = stores;
+        this.file = file;
+        this.backup = backup;
+        this.request = request;
+    }
+
+    Target read() throws IOException, InterruptedException {
+        JsonValue cluster = JsonValue.of(stores.ask(Call.get("/v1/cluster")));
+        String id = cluster.path("cluster_id").asText();
+        int shards = cluster.path("shards").size();
+        if (shards == 0) {
+            return new Target(id, 0, 0, false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
+        }
+        boolean hasFormat4 = cluster.path("shards")
+                        .iterator()
+                        .next()
+                        .path("data")
+                        .path("format")
+                        .asInt()
+                >= 4;
+        boolean hasOneKeyTable = shards == 1 && hasFormat4;
+        Optional<Selection> only = request.keyspace(backup, shards);
+        List<String> names =
+                only.map(one -> List.of(one.target())).orElseGet(() -> request.keyspaces(backup, hasOneKeyTable));
+        Map<String, Target.Keyspace> keyspaces =
+                names.isEmpty() && !request.resumes() ? Map.of() : keyspaces(names, hasFormat4);
+        if (only.isPresent()) {
+            Optional<Demand> demand =
+                    demand(only.get(), keyspaces.get(only.get().target()));
+            return new Target(
+                    id,
+                    shards,
+                    freeBytes(cluster),
+                    hasOneKeyTable,
+                    false,
+                    Optional.empty(),
+                    keyspaces,
+                    Optional.empty(),
+                    demand);
+        }
+        boolean isClosed = KeyGate.isClosed(stores);
+        return new Target(
+                id,
+                shards,
+                freeBytes(cluster),
+                hasOneKeyTable,
+                isClosed,
+                isClosed ? Optional.empty() : lastingKey(),
+                keyspaces,
+                shards == 1 ? collision() : Optional.empty(),
+                hasOneKeyTable && request.resumes() && !isClosed
+                        ? demandOfKeyTable(keyspaces.get(Contents.DEFAULT))
+                        : Optional.empty());
+    }
+
+    private static long freeBytes(JsonValue cluster) {
+        long least = Long.MAX_VALUE;
+        for (JsonValue store : cluster.path("stores")) {
+            long capacity = store.path("capacity_bytes").asLong();
+            if (capacity > 0 && store.path("replicas").asInt() > 0) {
+                least = Math.min(least, capacity - store.path("data_bytes").asLong());
+            }
+        }
+        return least;
+    }
+
+    /** The keyspaces by their names; none while the cluster is not finalized. */
+    private Map<String, Listed> list() throws InterruptedException {
+        Answer response = stores.send(Call.get("/v1/keyspaces"));
+        if (response.status() == 404 || response.status() == 409) {
+            return Map.of();
+        }
+        if (!response.ok()) {
+            throw Problem.of(response);
+        }
+        Map<String, Listed> listed = new LinkedHashMap<>();
+        for (JsonValue each : JsonValue.of(response).path("keyspaces")) {
+            listed.put(
+                    each.path("name").asText(),
+                    new Listed(
+                            KeyspaceRows.numberIn(each),
+                            each.path("state").asText(),
+                            each.path("revision").asLong(),
+                            each.path("bytes").asLong(),
+                            each.path("quota_bytes").asLong(),
+                            each.path("requests_per_s").asInt(),
+                            each.path("cleaning").asBoolean()));
+        }
+        return listed;
+    }
+
+    private Map<String, Target.Keyspace> keyspaces(List<String> names, boolean hasFormat4) throws InterruptedException {
+        Map<String, Listed> listed = list();
+        Stream<String> restoring =
+                listed.keySet().stream().filter(name -> listed.get(name).state().equals(RESTORING));
+        Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
+        for (String name : Stream.concat(names.stream(), restoring).distinct().toList()) {
+            keyspaces.put(name, keyspace(name, listed.getOrDefault(name, Listed.UNKNOWN), hasFormat4));
+        }
+        return keyspaces;
+    }
+
+    /** The state of a keyspace follows from the restores that the stores would accept there. */
+    private Target.Keyspace keyspace(String name, Listed listed, boolean hasFormat4) throws InterruptedException {
+        KeyspaceRows rows = new KeyspaceRows(stores, name, listed.number());
+        Answer fresh = rows.check(RestoreId.NONE, false);
+        if (fresh.status() != 409) {
+            return new Target.Keyspace(fresh.ok() ? State.EMPTY : State.MISSING, RestoreId.NONE, false, "", listed);
+        }
+        String why = Problem.of(fresh).getMessage();
+        if (!why.contains(IN_USE)) {
+            return new Target.Keyspace(State.NOT_READY, RestoreId.NONE, false, why, listed);
+        }
+        if (why.contains(UNFINISHED) || (!hasFormat4 && listed.state().equals(RESTORING))) {
+            return new Target.Keyspace(State.UNFINISHED, restoreId(rows), false, why, listed);
+        }
+        State ifSame = hasFormat4 || !listed.state().isEmpty() ? State.FINISHED : State.BEGUN;
+        State state = rows.check(request.id(backup), false).ok() ? ifSame : State.IN_USE;
+        return new Target.Keyspace(
+                state, RestoreId.NONE, rows.check(RestoreId.NONE, true).ok(), why, listed);
+    }
+
+    private String restoreId(KeyspaceRows rows) throws InterruptedException {
+        Stream<String> likely = Stream.of(request.id(backup), RestoreId.of(backup, rows.name()), RestoreId.of(backup));
+        Stream<String> renamed = backup.keyspaces().stream().map(saved -> RestoreId.of(backup, saved.name()));
+        for (String id : Stream.concat(likely, renamed).distinct().toList()) {
+            if (rows.check(id, false).ok()) {
+                return id;
+            }
+        }
+        return RestoreId.NONE;
+    }
+
+    private Optional<Demand> demand(Selection only, Target.Keyspace keyspace) throws IOException, InterruptedException {
+        KeyspaceRows rows =
+                new KeyspaceRows(stores, only.target(), keyspace.listed().number());
+        SavedKeyspace saved = new SavedKeyspace(file, backup, only.source());
+        if (only.prefix().isPresent()
+                && !Set.of(State.MISSING, State.UNFINISHED, State.NOT_READY).contains(keyspace.state())) {
+            DemandMeter meter = new DemandMeter(
+                    rows, only, visitor -> saved.readKeys(only.prefix().get(), visitor));
+            return Optional.of(meter.within(keyspace.listed()));
+        }
+        if (keyspace.state() != State.FINISHED || !request.resumes()) {
+            return Optional.empty();
+        }
+        DemandMeter.Keys lasting = visitor -> saved.readKeys("", (row, ttlMs) -> {
+            if (ttlMs == 0) {
+                visitor.visit(row, 0);
+            }
+        });
+        return Optional.of(
+                new DemandMeter(rows, Selection.deletedKeys(only.source(), only.target()), lasting).measure(true));
+    }
+
+    private Optional<Demand> demandOfKeyTable(Target.Keyspace keyspace) throws IOException, InterruptedException {
+        if (keyspace.listed().quotaBytes() == 0 || keyspace.state() == State.UNFINISHED) {
+            return Optional.empty();
+        }
+        DemandMeter.Keys items = visitor -> backup.read(file, (item, _) -> {
+            if (!item.isOfKeyspace()) {
+                visitor.visit(new EtcdRow(EtcdRow.createdAt(item, 1, 0)), item.ttlMs());
+            }
+        });
+        KeyspaceRows rows = new KeyspaceRows(stores, Contents.DEFAULT, OptionalInt.empty());
+        return Optional.of(new DemandMeter(rows, Selection.whole(Contents.DEFAULT, Contents.DEFAULT), items)
+                .within(keyspace.listed()));
+    }
+
+    private Optional<String> lastingKey() throws InterruptedException {
+        String query = "?keys_only=true";
+        while (true) {
+            JsonValue page = JsonValue.of(stores.ask(Call.get("/v1/kv" + query)));
+            for (JsonValue item : page.path("items")) {
+                if (!item.has("expires_in_ms") && !item.has("lease_expires_in_ms")) {
+                    return Optional.of(item.path("key").asText());
+                }
+            }
+            if (page.path("cursor").asText().isEmpty()) {
+                return Optional.empty();
+            }
+            query = "?keys_only=true&cursor="
+                    + Paths.encoded(page.path("cursor").asText());
+        }
+    }
+
+    /** Memory: the names of the keys of {@code default}, with a hash of each value. */
+    private Optional<String> collision() throws IOException {
+        if (backup.header().shards() == 1 || backup.keysOfDefault() == 0 || backup.keys() == 0) {
+            return Optional.empty();
+        }
+        Map<String, ByteBuffer> etcdKeys = new HashMap<>();
+        Set<String> leased = new HashSet<>();
+        backup.read(file, (item, keyspace) -> {
+            EtcdRow row = new EtcdRow(item.value());
+            Optional<String> name = item.isOfKeyspace() && keyspace.equals(Contents.DEFAULT) && row.isKey()
+                    ? row.name()
+                    : Optional.empty();
+            if (name.isPresent()) {
+                etcdKeys.put(name.get(), hash(row.value()));
+                if (row.lease() != 0) {
+                    leased.add(name.get());
+                }
+            }
+        });
+        AtomicReference<String> first = new AtomicReference<>();
+        backup.read(file, (item, _) -> {
+            ByteBuffer other = item.isOfKeyspace() ? null : etcdKeys.get(item.key());
+            if (other != null
+                    && (item.ttlMs() > 0 || leased.contains(item.key()) || !other.equals(hash(item.value())))) {
+                first.compareAndSet(null, item.key());
+            }
+        });
+        return Optional.ofNullable(first.get());
+    }
+
+    private static ByteBuffer hash(byte[] value) {
+        try {
+            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(value));
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package dev.ashlar.backup.restore;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The state of the cluster, as far as it matters to one restore.
+ *
+ * @param freeBytes what the fullest store with a replica has left of its capacity; {@link Long#MAX_VALUE} if unknown
+ * @param hasOneKeyTable whether the keys of {@code /v1/kv} are those of {@code default}, in data format 4 or later
+ * @param isClosed whether a restore has closed {@code /v1/kv}
+ * @param lastingKey a key of {@code /v1/kv} that does not expire. Others may be registrations of clients that came early
+ * @param keyspaces those that the restore would write, and those with an unfinished restore
+ * @param collision a key that differs between the backup's two APIs, which this cluster would merge
+ * @param demand present if the restore may add keys to a keyspace that is in use
+ */
+record Target(
+        String clusterId,
+        int shards,
+        long freeBytes,
+        boolean hasOneKeyTable,
+        boolean isClosed,
+        Optional<String> lastingKey,
+        Map<String, Keyspace> keyspaces,
+        Optional<String> collision,
+        Optional<Demand> demand) {
+    enum State {
+        MISSING,
+        EMPTY,
+        /** A restore has closed the keyspace. */
+        UNFINISHED,
+        /** This restore has ended there, and the stores would ignore its rows. */
+        FINISHED,
+        /** This restore has begun there. Stores with data format 3 do not say whether it has ended. */
+        BEGUN,
+        IN_USE,
+        /** A conflict that may pass, as when the cluster is not finalized yet. */
+        NOT_READY
+    }
+
+    /**
+     * @param restoreId of an unfinished restore; {@link RestoreId#NONE} if that has another backup
+     * @param hasOnlyLeases whether the keyspace would be empty after the end of its leases
+     * @param why the stores' reason to refuse a new restore
+     */
+    record Keyspace(State state, String restoreId, boolean hasOnlyLeases, String why, Listed listed) {}
+
+    /**
+     * An entry of the list of keyspaces.
+     *
+     * @param number empty from stores before 0.5.0
+     * @param state empty from stores before 0.3.0
+     * @param isCleaning whether a compaction is still freeing space
+     */
+    record Listed(
+            OptionalInt number,
+            String state,
+            long revision,
+            long bytes,
+            long quotaBytes,
+            int requestsPerS,
+            boolean isCleaning) {
+        static final Listed UNKNOWN = new Listed(OptionalInt.empty(), "", 0, 0, 0, 0, false);
+
+        boolean hasRoomFor(long more) {
+            return quotaBytes == 0 || more == 0 || bytes + more <= quotaBytes;
+        }
+    }
+
+    /**
+     * @param savedBytes size of the selected keys and values in the backup
+     * @param bytes what the missing ones would add to the keyspace
+     * @param isExact false if the stores have not said which keys exist, so that all count as missing
+     */
+    record Demand(long savedBytes, long bytes, boolean isExact) {}
+}

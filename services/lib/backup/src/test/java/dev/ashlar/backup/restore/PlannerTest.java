@@ -1,0 +1,218 @@
+package dev.ashlar.backup.restore;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import dev.ashlar.backup.Samples;
+import dev.ashlar.backup.file.Contents;
+import dev.ashlar.backup.restore.Target.State;
+import dev.ashlar.common.backup.BackupItem;
+
+import static dev.ashlar.backup.Samples.item;
+import static dev.ashlar.backup.Samples.keyRow;
+import static dev.ashlar.backup.Samples.revisionRow;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * The plans for a backup with the keyspaces {@code default} and {@code a}. A cluster is new, except for what its cell
+ * says. {@code a=@all} is an unfinished restore of the whole backup, {@code a=@a} one of that keyspace, and {@code a=@x} one
+ * of another backup. In a plan, {@code +a} sets the limits, {@code [a} closes, {@code [a!} also ends the leases, {@code #a}
+ * counts and {@code a]} opens. {@code d} is {@code default}.
+ */
+class PlannerTest {
+    private final Contents backup;
+
+    PlannerTest() throws IOException {
+        byte[] file = Samples.backup(
+                item("k", "1"),
+                keyRow("k", "1", 0),
+                revisionRow(2),
+                BackupItem.keyspace("a", 100, 0),
+                keyRow("k", "1", 0),
+                revisionRow(2));
+        backup = Contents.verify(new ByteArrayInputStream(file), Samples.silent());
+    }
+
+    @ParameterizedTest(name = "{0} with {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        -                  | -                            | [d! +a [a! raise [kv write #d #a a] d] kv]
+        -                  | d=IN_USE leases              | [d! +a [a! raise [kv write #d #a a] d] kv]
+        -                  | d=FINISHED leases            | [d! +a [a! raise [kv write #d #a a] d] kv]
+        -                  | d=@all a=@all                | [d! [a! raise [kv write #d #a a] d] kv]
+        separate           | shards=3                     | [d! +a [a! raise [kv write #d #a a] d] kv]
+        job                | -                            | [d! +a [a! raise mark [kv write #d #a a] d] kv]
+        job resume         | keys d=@all a=@all           | [d [a raise [kv write #d #a a] d] kv]
+        job resume         | keys d=FINISHED a=FINISHED   | look
+        resume             | -                            | [d +a [a raise [kv write #d #a a] d] kv]
+        resume             | d=IN_USE leases              | [d! +a [a! raise [kv write #d #a a] d] kv]
+        resume             | closed d=@all a=@all b=@x    | [d [a raise [kv write #d #a a] d] kv]
+        resume             | closed d=@all a=FINISHED     | [d raise [kv write #d d] kv]
+        resume             | closed d=FINISHED a=FINISHED | raise [kv write kv]
+        resume             | keys d=FINISHED a=FINISHED   | write
+        resume             | d=FINISHED a=FINISHED leases | write
+        resume             | keys d=IN_USE a=IN_USE       | write conflict
+        resume             | keys d=IN_USE a=EMPTY        | write conflict
+        resume             | keys d=IN_USE a=EMPTY unused | [a write #a a]
+        resume             | keys d=IN_USE                | +a [a write #a a]
+        resume             | keys d=BEGUN a=BEGUN         | [d [a write #d #a a] d]
+        only=d             | a=@x                         | [d raise [kv write #d d] kv]
+        only=d             | shards=3                     | +d [d d>d #d d]
+        only=a             | keys b=@x                    | +a [a a>a #a a]
+        only=a resume      | a=EMPTY                      | +a [a a>a #a a]
+        only=a resume      | a=@a                         | [a a>a #a a]
+        only=a resume      | a=@all                       | [a a>a #a a]
+        only=a as=b resume | b=@a                         | [b a>b #b b]
+        only=b resume      | b=@a                         | [b a>b #b b]
+        only=a resume      | a=FINISHED needs=0           | ''
+        only=a prefix      | a=IN_USE needs=40            | prefix
+        only=a prefix      | a=IN_USE needs=41 old        | prefix
+        """)
+    void steps(String request, String cluster, String expected) {
+        assertThat(plan(request, cluster))
+                .isInstanceOfSatisfying(Plan.Steps.class, plan -> assertThat(plan.steps().stream()
+                                        .map(PlannerTest::brief)
+                                        .collect(Collectors.joining(" "))
+                                        .replace("default", "d")
+                                + " conflict".repeat(plan.conflicts().size()))
+                        .isEqualTo(expected));
+    }
+
+    @ParameterizedTest(name = "{0} with {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+        -             | keys                       | Refusal | `ashlar restore F --resume`
+        -             | closed d=@all              | Refusal | `ashlar restore F --resume`
+        -             | a=IN_USE                   | Refusal | does not accept
+        -             | a=FINISHED                 | Refusal | does not accept
+        -             | shards=3                   | Refusal | `ashlar restore F --separate-apis`
+        -             | shards=0                   | Wait    | no shards
+        job           | d=NOT_READY                | Wait    | does not accept
+        resume        | keys a=@a                  | Refusal | `ashlar restore F --only-keyspace a --resume`
+        resume        | keys b=@a                  | Refusal | `ashlar restore F --only-keyspace a --as b --resume`
+        resume        | keys a=@x                  | Refusal | `ashlar restore FILE --only-keyspace a --resume`
+        resume        | closed d=@d                | Refusal | `ashlar restore F --only-keyspace default --resume`
+        resume        | closed d=@x                | Refusal | another backup
+        resume        | keys d=IN_USE needs=41     | Refusal | `ashlar keyspace compact default`
+        only=d        | d=IN_USE leases            | Refusal | does not accept
+        only=d resume | closed d=@all              | Refusal | `ashlar restore F --resume`
+        only=a resume | d=@all a=@all              | Refusal | `ashlar restore F --resume`
+        only=a resume | a=@d                       | Refusal | --only-keyspace default --as a --resume`
+        only=a resume | a=FINISHED needs=1         | Refusal | --only-keyspace a --prefix '' --skip-leased`
+        only=a resume | a=IN_USE                   | Refusal | --as a-restored`
+        only=a        | a=@a                       | Refusal | `ashlar restore F --only-keyspace a --resume`
+        only=a as=d   | -                          | Refusal | takes only the keyspace default
+        only=b        | b=EMPTY                    | Refusal | the backup has no keyspace b
+        only=a prefix | -                          | Refusal | `ashlar keyspace create a`
+        only=a prefix | a=IN_USE needs=41          | Refusal | `ashlar keyspace compact a`
+        only=a prefix | a=IN_USE needs=41 cleaning | Wait    | quota of 100
+        """)
+    void refusals(String request, String cluster, String kind, String words) {
+        assertThat(plan(request, cluster).toString()).startsWith(kind).contains(words);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-, small, a disk may fill up",
+        "only=a, small, a disk may fill up",
+        "only=a prefix, a=IN_USE needs=41 old, the room is unverified"
+    })
+    void doubtfulRoomIsNoted(String request, String cluster, String words) {
+        assertThat(((Plan.Steps) plan(request, cluster)).notes())
+                .singleElement()
+                .asString()
+                .contains(words);
+    }
+
+    @Test
+    void adviceIsQuotedForAShellAndHasNoPassword() {
+        var only = new Request.Selection("a", "a", Optional.of("it's $x"), false, Optional.of("root:secret"));
+
+        assertThat(new CommandLines(List.of("--context", "prod"), "my file").restore(only, false))
+                .isEqualTo(
+                        "`ashlar --context prod restore 'my file' --only-keyspace a --prefix 'it'\\''s $x' --user root`");
+    }
+
+    private Plan plan(String request, String cluster) {
+        Map<String, String> asked = facts(request);
+        Optional<Request.Selection> only = Optional.ofNullable(asked.get("only"))
+                .map(source -> new Request.Selection(
+                        source,
+                        asked.getOrDefault("as", source),
+                        Optional.ofNullable(asked.get("prefix")),
+                        false,
+                        Optional.empty()));
+        return Planner.plan(
+                backup,
+                new Request(
+                        asked.containsKey("resume"),
+                        asked.containsKey("separate"),
+                        only,
+                        asked.containsKey("job"),
+                        new CommandLines(List.of(), "F")),
+                target(facts("d=EMPTY a=MISSING b=MISSING shards=1 " + cluster)));
+    }
+
+    /** Each keyspace uses 60 bytes of a quota of 100. */
+    private Target target(Map<String, String> facts) {
+        var listed = new Target.Listed(
+                OptionalInt.of(1), "", facts.containsKey("unused") ? 1 : 9, 60, 100, 0, facts.containsKey("cleaning"));
+        Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
+        for (String name : List.of("default", "a", "b")) {
+            String state = facts.get(name);
+            String id = state.equals("@all") ? RestoreId.of(backup) : RestoreId.of(backup, state.substring(1));
+            keyspaces.put(
+                    name,
+                    new Target.Keyspace(
+                            state.startsWith("@") ? State.UNFINISHED : State.valueOf(state),
+                            id,
+                            facts.containsKey("leases"),
+                            "",
+                            listed));
+        }
+        int shards = Integer.parseInt(facts.get("shards"));
+        return new Target(
+                "c-1",
+                shards,
+                facts.containsKey("small") ? 1 : Long.MAX_VALUE,
+                shards == 1,
+                facts.containsKey("closed"),
+                Optional.ofNullable(facts.get("keys")),
+                keyspaces,
+                Optional.empty(),
+                Optional.ofNullable(facts.get("needs"))
+                        .map(bytes -> new Target.Demand(1, Long.parseLong(bytes), !facts.containsKey("old"))));
+    }
+
+    private static Map<String, String> facts(String cell) {
+        return Stream.of(cell.replaceAll("\\bd\\b", "default").split(" "))
+                .map(word -> word.split("="))
+                .collect(Collectors.toMap(fact -> fact[0], fact -> fact[fact.length - 1], (_, later) -> later));
+    }
+
+    private static String brief(Step step) {
+        return switch (step) {
+            case Step.SetLimits limits -> "+" + limits.keyspace();
+            case Step.Close close -> "[" + close.keyspace() + (close.endsLeases() ? "!" : "");
+            case Step.RaiseRevisions _ -> "raise";
+            case Step.MarkBegun _ -> "mark";
+            case Step.CloseKeys _ -> "[kv";
+            case Step.WriteAll _ -> "write";
+            case Step.LookUpKeys _ -> "look";
+            case Step.WriteKeyspace write -> write.source() + ">" + write.keyspace();
+            case Step.WritePrefix _ -> "prefix";
+            case Step.Count count -> "#" + count.keyspace();
+            case Step.Open open -> open.keyspace() + "]";
+            case Step.OpenKeys _ -> "kv]";
+        };
+    }
+}
