@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 import org.jboss.logging.Logger;
 
@@ -74,7 +75,7 @@ public final class Control {
 
     private boolean paused;
     private volatile int formatOfCoordinators;
-    private volatile long placeShardsFromMs = Long.MIN_VALUE;
+    private volatile Predicate<String> delaysPlacement = store -> false;
 
     /**
      * Creates a controller that is idle until the first call.
@@ -306,7 +307,7 @@ public final class Control {
                         state, observed, leading.stops().handedOver(state), repairAfterMs, nowMs, wallMs.getAsLong()))
                 : List.of(initialize);
         if (state.initialized()) {
-            commands.removeIf(command -> command instanceof ClusterCommand.PlaceShards && nowMs < placeShardsFromMs);
+            commands.removeIf(command -> command instanceof ClusterCommand.PlaceShards && isPlacementDelayed(state));
             commands.addAll(damageEvents(leading, state, observed));
             commands.replaceAll(command -> withCause(command, state, leading, nowMs));
         }
@@ -350,9 +351,16 @@ public final class Control {
                 leading, group.state(), new ClusterCommand.RecordEvent(kind, subject, reason, wallMs.getAsLong()));
     }
 
-    /** Delays the first placement of a new cluster's shards until this time of {@link #nowMs}. */
-    public void placeShardsFrom(long atMs) {
-        placeShardsFromMs = atMs;
+    /** Delays the first placement of a new cluster's shards while a store with a matching name is up. */
+    public void delayPlacementFor(Predicate<String> stores) {
+        delaysPlacement = stores;
+    }
+
+    private boolean isPlacementDelayed(ClusterState state) {
+        return state.presentStores().stream()
+                .filter(store -> store.presence() == Presence.UP)
+                .map(store -> store.id().name())
+                .anyMatch(delaysPlacement);
     }
 
     /** Sets the newest data format that all coordinators read. */

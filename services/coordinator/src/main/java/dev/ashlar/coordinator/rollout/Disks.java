@@ -2,8 +2,10 @@ package dev.ashlar.coordinator.rollout;
 
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -48,29 +50,42 @@ record Disks(Resources resources) {
         }
     }
 
-    /** Requests the size for each claim that lacks it, and returns the status of the worst claim. */
-    Status grow(JsonNode set) throws InterruptedException {
+    /** The status of the worst claim, and the stores whose claims have their size. */
+    record Result(Status status, Set<String> readyStores) {
+        boolean isTooSmall(String store) {
+            return status.state() != State.READY && !readyStores.contains(store);
+        }
+    }
+
+    /** Requests the size for each claim that lacks it. */
+    Result grow(JsonNode set) throws InterruptedException {
         String size = Resources.annotations(set).getOrDefault(SIZE, "");
         Status worst = new Status(size, State.READY, "");
         if (size.isEmpty()) {
-            return worst;
+            return new Result(worst, Set.of());
         }
         if (bytes(size).signum() == 0) {
-            return new Status(size, State.REFUSED, SIZE + " is '" + size + "'; it must be a size, such as 10Gi");
+            String why = SIZE + " is '" + size + "'; it must be a size, such as 10Gi";
+            return new Result(new Status(size, State.REFUSED, why), Set.of());
         }
+        Set<String> readyStores = new HashSet<>();
         for (int ordinal = 0; ordinal < set.at("/spec/replicas").asInt(); ordinal++) {
-            String name = "data-" + Pod.missing(ordinal).name();
+            String store = Pod.missing(ordinal).name();
+            String name = "data-" + store;
             Status status;
             try {
                 status = grow(name, size);
-            } catch (Resources.Forbidden forbidden) {
-                status = refused(name, size, forbidden.reason());
+            } catch (Resources.Refused refusal) {
+                status = refused(name, size, refusal.reason());
             } catch (IOException failed) {
                 status = new Status(size, State.GROWING, failed.getMessage());
             }
+            if (status.state() == State.READY) {
+                readyStores.add(store);
+            }
             worst = status.state().compareTo(worst.state()) > 0 ? status : worst;
         }
-        return worst;
+        return new Result(worst, readyStores);
     }
 
     private Status grow(String name, String size) throws IOException, InterruptedException {

@@ -28,20 +28,29 @@ record Resources(KubernetesApi api, ObjectMapper json) {
         }
     }
 
-    /** The Role lacks a permission, or an admission rule refuses the change. */
-    static final class Forbidden extends IOException {
+    /** The API server does not accept the request. Admission webhooks and policies refuse with 400 and 422 by default. */
+    static class Refused extends IOException {
         private static final long serialVersionUID = 1;
 
         private final String reason;
 
-        Forbidden(String request, String reason) {
-            super("the API server forbids " + request + "; check the Role rollout");
+        Refused(String message, String reason) {
+            super(message);
             this.reason = reason;
         }
 
         /** The API server's own words. */
         String reason() {
             return reason;
+        }
+    }
+
+    /** The Role lacks a permission, or a quota or a StorageClass does not permit the change. */
+    static final class Forbidden extends Refused {
+        private static final long serialVersionUID = 1;
+
+        Forbidden(String request, String reason) {
+            super("the API server forbids " + request + "; check the Role rollout", reason);
         }
     }
 
@@ -69,10 +78,13 @@ record Resources(KubernetesApi api, ObjectMapper json) {
             case 200, 201, 202 -> json.readTree(response.body().getBytes());
             case 404, 409 -> throw new Conflict(request);
             case 403 -> throw new Forbidden(request, message(response));
-            default ->
-                throw new IOException("the API server responded with " + response.status() + " to " + request + ": "
-                        + message(response));
+            case 400, 422 -> throw new Refused(describe(response, request), message(response));
+            default -> throw new IOException(describe(response, request));
         };
+    }
+
+    private String describe(HttpAnswer response, String request) {
+        return "the API server responded with " + response.status() + " to " + request + ": " + message(response);
     }
 
     private String message(HttpAnswer response) {

@@ -161,8 +161,7 @@ final class Rollout {
 
     private Plan start(Pod canary) {
         Optional<String> obstacle = takesFix(canary) ? Optional.empty() : obstacle();
-        boolean isUrgent = takesFix(canary) && !canary.cause().isEmpty();
-        if (obstacle.isEmpty() && evidence.baseline().isEmpty() && !isUrgent) {
+        if (obstacle.isEmpty() && evidence.baseline().isEmpty()) {
             obstacle = Optional.of("measuring the clients' requests for " + settings.baselineS() + " s");
         }
         status = waiting(Kind.WAITING_TO_START.step(), obstacle.orElse("")).with(Stage.FOLLOWER);
@@ -224,27 +223,27 @@ final class Rollout {
 
     private Plan judge(Pod next, Trial trial, Verdict verdict) {
         String reason = verdict.reason();
-        return switch (verdict.kind()) {
-            case WAIT -> Plan.resting(soaking(trial, reason)).judging(trial);
-            case REVERT -> reject(trial.stage() == Stage.LEADER ? "with the canary as leader, " + reason : reason);
-            case HOLD -> hold(next, trial, verdict);
-            case PROMOTE -> promote(next, trial, reason);
-        };
-    }
-
-    private Plan hold(Pod next, Trial trial, Verdict verdict) {
         if (verdict.oldPodsFail() && status.history().isReturn(set)) {
             if (trial.stage() == Stage.FOLLOWER) {
                 return Plan.resting(status.with(Stage.RETURNING));
             }
             // These pods can only forward to the failing leader.
             if (set.updated().stream().map(Pod::name).noneMatch(cluster.voters()::contains)) {
-                return promote(next, trial, verdict.reason());
+                return promote(next, trial, reason);
             }
         }
+        return switch (verdict.kind()) {
+            case WAIT -> Plan.resting(soaking(trial, reason)).judging(trial);
+            case REVERT -> reject(trial.stage() == Stage.LEADER ? "with the canary as leader, " + reason : reason);
+            case HOLD -> hold(reason);
+            case PROMOTE -> promote(next, trial, reason);
+        };
+    }
+
+    private Plan hold(String reason) {
         // An updated leader may be the cause, so the next soak is under an old one.
-        return Plan.resting(status.at(Phase.HELD, Kind.REPEATING_SOAK.step(), verdict.reason(), nowS)
-                .with(Stage.FOLLOWER));
+        return Plan.resting(
+                status.at(Phase.HELD, Kind.REPEATING_SOAK.step(), reason, nowS).with(Stage.FOLLOWER));
     }
 
     /** A held rollout stays held until a soak passes, so that its alert does not flap. */

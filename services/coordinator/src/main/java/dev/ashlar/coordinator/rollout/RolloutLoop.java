@@ -141,14 +141,16 @@ public final class RolloutLoop {
     }
 
     private void awaitFirstRead() {
-        control.placeShardsFrom(control.nowMs() + FIRST_READ_MS);
+        long untilMs = control.nowMs() + FIRST_READ_MS;
+        control.delayPlacementFor(store -> control.nowMs() < untilMs);
     }
 
     /** A new cluster gets its shards only once the disks have their size, so that a restore cannot fill them first. */
     private JsonNode growDisks(StatefulSets kubernetes, Disks disks, JsonNode set)
             throws IOException, InterruptedException {
-        Disks.Status status = disks.grow(set);
-        control.placeShardsFrom(status.state() == Disks.State.READY ? Long.MIN_VALUE : Long.MAX_VALUE);
+        Disks.Result result = disks.grow(set);
+        control.delayPlacementFor(result::isTooSmall);
+        Disks.Status status = result.status();
         JsonNode annotated = kubernetes.annotate(set, status.annotations());
         disksText = status.sentence();
         if (!annotated.equals(set) && !disksText.isEmpty()) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -127,6 +128,22 @@ class CoordinatorAloneTest {
         assertThat(beat(second + 1, List.of()).orders())
                 .as("a replica that existed is not made anew (S5)")
                 .isEmpty();
+    }
+
+    @Test
+    void onlyAStoreThatIsUpDelaysTheFirstPlacement() throws Exception {
+        start("coordinator-0");
+        awaitLease();
+        AtomicInteger delays = new AtomicInteger();
+        node.running().orElseThrow().control().delayPlacementFor(store -> delays.incrementAndGet() > 0);
+        long incarnation = register();
+
+        await().atMost(60, SECONDS)
+                .until(() -> beat(incarnation, List.of()).orders().isEmpty() && delays.get() >= 2);
+        node.running().orElseThrow().control().delayPlacementFor(store -> !store.equals("store-0"));
+
+        await().atMost(60, SECONDS)
+                .until(() -> !beat(incarnation, List.of()).orders().isEmpty());
     }
 
     @Test

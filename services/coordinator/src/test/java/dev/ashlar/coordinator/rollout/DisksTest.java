@@ -25,7 +25,9 @@ class DisksTest {
             2Gi    | 1Gi            | 1Gi      | false      | 200 | 500   | 2       | GROWING | responded with 500
             2Gi    | 2Pi            | 1Gi      | true       | 200 | 200   | 2       | GROWING | has 1Gi
             2Pi    | 2Pi            | 1Gi      | true       | 200 | 200   | 0       | REFUSED | infeasible
+            2Gi    | 1Gi            | 1Gi      | false      | 200 | 400   | 2       | REFUSED | its reason
             2Gi    | 1Gi            | 1Gi      | false      | 200 | 403   | 2       | REFUSED | its reason
+            2Gi    | 1Gi            | 1Gi      | false      | 200 | 422   | 2       | REFUSED | its reason
             2Gi    | 1Gi            | 1Gi      | false      | 403 | 200   | 0       | REFUSED | its reason
             2GB    | 1Gi            | 1Gi      | false      | 200 | 200   | 0       | REFUSED | must be a size
             """)
@@ -53,12 +55,13 @@ class DisksTest {
             server.readStatus = get;
             server.writeStatus = patch;
 
-            Disks.Status status =
+            Disks.Result result =
                     new Disks(server.resources).grow(server.resources.json().readTree("""
                     {"metadata": {"annotations": {"ashlar.dev/disk-size": "%s"}}, "spec": {"replicas": 2}}""".formatted(size)));
 
-            assertThat(status.state()).isEqualTo(state);
-            assertThat(status.message()).contains(message);
+            assertThat(result.status().state()).isEqualTo(state);
+            assertThat(result.isTooSmall("store-1")).isEqualTo(state != Disks.State.READY);
+            assertThat(result.status().message()).contains(message);
             assertThat(server.requests)
                     .filteredOn(sent -> sent.startsWith("PATCH"))
                     .hasSize(patches)

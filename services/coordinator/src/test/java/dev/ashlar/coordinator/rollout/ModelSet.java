@@ -160,6 +160,9 @@ final class ModelSet {
         if (current.startsWith("wrong") && !(leads && trial.stage() == Stage.RETURNING)) {
             return Verdict.holdForOldPods("old pods fail");
         }
+        if (current.startsWith("leader") && !leads) {
+            return new Verdict(Verdict.Kind.REVERT, "all followers fail", true);
+        }
         return update.startsWith("wrong") || (update.startsWith("leader") && leads)
                 ? Verdict.revert("a probe has failed")
                 : Verdict.promote("no regression");

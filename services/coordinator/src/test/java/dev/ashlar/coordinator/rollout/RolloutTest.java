@@ -269,6 +269,30 @@ class RolloutTest {
         assertThat(set.status().phase()).isEqualTo(end);
     }
 
+    @ParameterizedTest
+    @CsvSource({"old, store-2, COMPLETE", "old, store-1, COMPLETE", "good, store-2, REJECTED"})
+    void failingLeaderDoesNotRejectThePreviousRevision(String revision, String voter, Phase end) {
+        set.voters = Set.of("store-0", voter);
+        set.set("skip", "1");
+        release("leader");
+
+        release(revision);
+
+        assertThat(set.status().phase()).isEqualTo(end);
+    }
+
+    @Test
+    void fixOfADownCanaryWaitsForTheBaseline() {
+        set.pruned = "old";
+        release("crash");
+        set.baseline = Optional.empty();
+
+        release("good");
+
+        assertThat(set.revisions()).containsOnly("old");
+        assertThat(set.status().message()).startsWith("measuring");
+    }
+
     @Test
     void rejectedCanaryThatIsStillDownTakesTheFix() {
         set.pruned = "old";

@@ -17,6 +17,7 @@ final class ProbeTally {
     private int rounds;
     private int blamedRounds;
     private int unclearRounds;
+    private boolean oldPodsFail;
     private Optional<Verdict> verdict = Optional.empty();
 
     ProbeTally(Soak.Mode mode) {
@@ -33,6 +34,8 @@ final class ProbeTally {
             return;
         }
         rounds++;
+        oldPodsFail |=
+                pods.stream().anyMatch(pod -> !pod.updated() && pod.probes().isFault());
         Optional<PodSample> worst = pods.stream()
                 .filter(pod -> mode.judges(pod) && pod.probes().isFault())
                 .max(Comparator.comparing(ProbeTally::isWrong).thenComparing(PodSample::updated));
@@ -56,6 +59,10 @@ final class ProbeTally {
 
     Optional<Verdict> verdict() {
         return verdict;
+    }
+
+    boolean oldPodsFail() {
+        return oldPodsFail;
     }
 
     String figures() {

@@ -80,10 +80,19 @@ public final class Soak {
 
     public Verdict verdict() {
         Traffic traffic = traffic();
-        return fault.map(Verdict::revert)
-                .or(probes::verdict)
+        Optional<Verdict> ofResponses = probes.verdict()
                 .or(() -> traffic.earlyFault().map(Verdict::revert))
-                .orElseGet(() -> withoutFault(traffic));
+                .map(verdict -> withOldPods(verdict, traffic));
+        return fault.map(Verdict::revert).or(() -> ofResponses).orElseGet(() -> withoutFault(traffic));
+    }
+
+    /** Adds to a rejection whether old pods fail too, as they do under an old leader that fails forwarded requests. */
+    private Verdict withOldPods(Verdict verdict, Traffic traffic) {
+        boolean oldPodsFail =
+                probes.oldPodsFail() || traffic.failingMethodOfOthers().isPresent();
+        return verdict.kind() == Verdict.Kind.REVERT
+                ? new Verdict(verdict.kind(), verdict.reason(), oldPodsFail)
+                : verdict;
     }
 
     /** The baseline for the next soak. It includes the refused clients of the old pods, which will move to updated ones. */
@@ -100,7 +109,7 @@ public final class Soak {
         String obstacles = obstacles();
         long soakedS = lastComplete.atS() - firstComplete.orElse(lastComplete).atS();
         if (soakedS >= soakS && obstacles.isEmpty()) {
-            return traffic.verdict(soakedS, mode);
+            return withOldPods(traffic.verdict(soakedS, mode), traffic);
         }
         if (newest.atS() - lastComplete.atS() >= timeoutS) {
             boolean oldPodsFail = newest.pods().stream()

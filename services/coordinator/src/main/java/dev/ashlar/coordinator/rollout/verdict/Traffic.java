@@ -26,9 +26,8 @@ record Traffic(Requests updated, Requests other, ClientTraffic clients, boolean 
     /** The verdict after a complete soak. */
     Verdict verdict(long soakedS, Soak.Mode mode) {
         // Requests are counted where clients send them, so an updated leader may fail only those of the other pods.
-        Optional<Verdict> othersFail = other.methods()
-                .filter(method -> mode != Soak.Mode.OLD_PODS_FAIL && failsOften(other, method))
-                .findFirst()
+        Optional<Verdict> othersFail = failingMethodOfOthers()
+                .filter(method -> mode != Soak.Mode.OLD_PODS_FAIL)
                 .map(method -> "the other pods " + other.describe(method, Count.FAILED))
                 .map(text -> mode == Soak.Mode.CANARY_LEADS
                         ? Verdict.revert(text)
@@ -38,6 +37,10 @@ record Traffic(Requests updated, Requests other, ClientTraffic clients, boolean 
                 .or(() -> firstFault(this::latencyFault))
                 .or(() -> clients.methodWithoutSuccess().map(Verdict::hold))
                 .orElseGet(() -> withoutFault(soakedS));
+    }
+
+    Optional<String> failingMethodOfOthers() {
+        return other.methods().filter(method -> failsOften(other, method)).findFirst();
     }
 
     String figures() {

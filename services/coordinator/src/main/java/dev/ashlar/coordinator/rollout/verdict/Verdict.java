@@ -3,7 +3,7 @@ package dev.ashlar.coordinator.rollout.verdict;
 /**
  * The result of a soak so far, with its reason for people.
  *
- * @param oldPodsFail whether a hold is due to failures of the pods that are not updated
+ * @param oldPodsFail whether the pods that are not updated fail probes or requests, which may explain this verdict
  */
 public record Verdict(Kind kind, String reason, boolean oldPodsFail) {
     public enum Kind {

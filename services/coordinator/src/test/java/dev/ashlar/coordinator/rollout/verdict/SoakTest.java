@@ -129,6 +129,24 @@ class SoakTest {
         assertThat(text(soak)).startsWith(verdict);
     }
 
+    /** store-0 leads. The first row is a leader that serves its own clients, but no forwarded request. */
+    @ParameterizedTest
+    @CsvSource({
+        "P,   F, F, '',                  true",
+        "PFP, P, F, '',                  true",
+        "P,   P, P, all put.error=30,    true",
+        "P,   P, F, '',                  false",
+        "P,   P, P, canary put.error=30, false",
+        "F,   F, P, canary restarts=1,   false"
+    })
+    void rejectionTellsWhetherOldPodsFailToo(
+            String leader, String follower, String canary, String clauses, boolean oldPodsFail) {
+        Soak soak = soak(60, clauses, Soak.Mode.COMPARE, NO_REFUSALS, List.of(leader, follower, canary));
+
+        assertThat(soak.verdict().kind()).isEqualTo(Verdict.Kind.REVERT);
+        assertThat(soak.verdict().oldPodsFail()).isEqualTo(oldPodsFail);
+    }
+
     private static String judge(int until, String clauses, boolean leads, List<String> probes) {
         return text(soak(until, clauses, leads ? Soak.Mode.CANARY_LEADS : Soak.Mode.COMPARE, NO_REFUSALS, probes));
     }
