@@ -209,9 +209,10 @@ final class SnapshotFetcher {
     private void pauseAfter(long index, long offered, int group, String fromNode) {
         if (index >= offered) {
             pauseNanos = 0;
+            sources.upToDate();
             return;
         }
-        sources.failed(fromNode, false);
+        sources.outdated(fromNode);
         pause();
         LOG.warn(
                 "group {}: {} offered a snapshot at index {} but sent one at {}; this replica lags and retries in {} s",

@@ -12,10 +12,15 @@ import dev.ashlar.raft.wire.Endpoint;
 
 /**
  * Chooses the node from which a replica fetches a snapshot: the leader, or another voter after the leader has sent
- * damaged files. A leader of release 0.3.0 does not verify its files, and would send them again. Engine thread only.
+ * damaged files, or outdated ones repeatedly. A leader of release 0.3.0 does not verify its files, and would send them
+ * again. A leader whose apply thread hangs never reaches the snapshot that it offers. Engine thread only.
  */
 final class SnapshotSources {
+    /** Outdated snapshots in a row after which the sender is avoided. One heavy entry can cause fewer. */
+    private static final int OUTDATED_MAX = 3;
+
     private final Set<String> avoided = new HashSet<>();
+    private int outdated;
 
     /** The node to ask. Begins again with the leader when all voters have failed. */
     String choose(InstallSnapshotRequest offer, Member local) {
@@ -31,16 +36,26 @@ final class SnapshotSources {
     }
 
     /**
-     * Records a stream that brought no usable snapshot. Only damage ends the preference for the leader, because a change
-     * of the source discards the files received so far.
+     * Records a stream that brought no usable snapshot. Only a lasting fault ends the preference for the leader, because
+     * a change of the source discards the files received so far.
      */
-    void failed(String node, boolean isDamaged) {
-        if (isDamaged || !avoided.isEmpty()) {
+    void failed(String node, boolean isLasting) {
+        if (isLasting || !avoided.isEmpty()) {
             avoided.add(node);
         }
     }
 
+    /** Records a snapshot that was older than the offer. */
+    void outdated(String node) {
+        failed(node, ++outdated >= OUTDATED_MAX);
+    }
+
+    void upToDate() {
+        outdated = 0;
+    }
+
     void reset() {
+        outdated = 0;
         avoided.clear();
     }
 }

@@ -100,7 +100,8 @@ final class SimOverlappingFaults {
                 later(() -> state.diskFull(false));
             }
             default -> {
-                thread.hangs(true);
+                // A follower of 0.4.0 may wait for the snapshot of such a leader for ever.
+                thread.hangs(versions.isEmpty());
                 later(() -> thread.hangs(false));
             }
         }

@@ -201,7 +201,7 @@ final class SimState implements StateMachine {
 
     @Override
     public void write() throws IOException {
-        if (diskFull) {
+        if (diskFull && writtenIndex < appliedIndex) {
             throw new StateDiskFullException("no space left", new IOException("planted"));
         }
         writes += written < applied.size() ? 1 : 0;

@@ -54,12 +54,12 @@ class SnapshotAfterMembershipChangeTest extends SimClusterTest {
      */
     @Test
     void outdatedSnapshotsAreRequestedLessAndLessOften() {
-        leader.state(0).snapshotsAreOld(true);
+        cluster.nodes().forEach(node -> node.state(0).snapshotsAreOld(true));
         late.start();
         cluster.world.runFor(60 * SECOND);
         assertThat(leader.state(0).snapshotsAsked()).isBetween(3, 8);
 
-        leader.state(0).snapshotsAreOld(false);
+        cluster.nodes().forEach(node -> node.state(0).snapshotsAreOld(false));
         cluster.world.runFor(70 * SECOND);
         assertThat(late.state(0).applied()).hasSize(WRITES);
     }
