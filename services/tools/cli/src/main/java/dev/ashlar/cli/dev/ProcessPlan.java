@@ -25,14 +25,26 @@ public final class ProcessPlan {
         return List.copyOf(plan);
     }
 
+    /**
+     * The settings for {@code --listen-all}. etcd's port follows the HTTP port, and Raft stays on loopback. A service without tokens
+     * starts on such an address only if authentication is switched off explicitly.
+     *
+     * @param inherited the user's environment, whose settings for authentication stay in effect
+     */
+    static Map<String, String> onAllAddresses(Map<String, String> inherited) {
+        String auth = inherited.containsKey("ASHLAR_AUTH_TOKENS_FILE") ? "on" : "off";
+        return Map.of(
+                "QUARKUS_HTTP_HOST", "0.0.0.0",
+                "QUARKUS_MANAGEMENT_HOST", "0.0.0.0",
+                "ASHLAR_AUTH", inherited.getOrDefault("ASHLAR_AUTH", auth));
+    }
+
     private static ProcessSpec process(DevOptions options, Service service, int ordinal, List<String> program) {
         ClusterPlan cluster = options.plan();
         Map<String, String> environment = cluster.environment(service, ordinal);
 
         if (options.listenAll()) {
-            // etcd's port follows the HTTP port. Raft stays on loopback.
-            environment.put("QUARKUS_HTTP_HOST", "0.0.0.0");
-            environment.put("QUARKUS_MANAGEMENT_HOST", "0.0.0.0");
+            environment.putAll(onAllAddresses(System.getenv()));
         }
         if (service == Service.STORE) {
             // By default a store takes its share of the container; here they are several in one.

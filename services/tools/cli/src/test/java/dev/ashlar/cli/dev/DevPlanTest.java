@@ -69,7 +69,15 @@ class DevPlanTest {
         assertThat(ProcessPlan.of(asked, PROGRAMS)).hasSize(2).allSatisfy(process -> assertThat(process.environment())
                 .containsEntry("QUARKUS_HTTP_HOST", "0.0.0.0")
                 .containsEntry("QUARKUS_MANAGEMENT_HOST", "0.0.0.0")
+                .containsEntry("ASHLAR_AUTH", "off")
                 .containsEntry("ASHLAR_PEER_HOST", "127.0.0.1"));
+    }
+
+    @Test
+    void listenAllKeepsTheAuthenticationThatTheUserHasSetUp() {
+        assertThat(ProcessPlan.onAllAddresses(Map.of("ASHLAR_AUTH_TOKENS_FILE", "tokens")))
+                .containsEntry("ASHLAR_AUTH", "on");
+        assertThat(ProcessPlan.onAllAddresses(Map.of("ASHLAR_AUTH", "on"))).containsEntry("ASHLAR_AUTH", "on");
     }
 
     @Test
