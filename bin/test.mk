@@ -19,7 +19,7 @@ tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.
   -Dtest='$(TESTS)' -Dgroups='$1' $2 && \
   { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
 
-FEW_SEEDS = -Dsim.histories=100 -Dashlar.sim.histories=8 -Dashlar.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
+FEW_SEEDS = -Dsim.histories=500 -Dashlar.sim.histories=8 -Dashlar.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
 
 test-default: TESTS = SmokeTest,LinksTest
 test-default: jdk

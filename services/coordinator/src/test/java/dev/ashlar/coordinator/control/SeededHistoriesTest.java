@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * leave for good; shards elect leaders and change members; coordinators fail over. A failing seed is printed;
  * {@code -Dsim.seed=N} runs only that one.
  */
+@Tag("slow") // It takes hundreds of seeds to reach every kind of change and every planted bug.
 class SeededHistoriesTest {
     /**
      * The name must not begin with {@code ashlar}: a service that a test of the same run starts would take it for a
