@@ -80,7 +80,8 @@ public record RecoverArguments(
                 given.texts("--from"),
                 given.has("--list"),
                 Optional.ofNullable(given.text("--at")),
-                Optional.ofNullable(given.text("--timeline")),
+                // Kustomize cannot leave out the argument of an unset parameter.
+                Optional.ofNullable(given.text("--timeline")).filter(name -> !(isJob && name.isEmpty())),
                 ExcludedKeyspaces.parse(given.text(ExcludedKeyspaces.OPTION, "")),
                 isJob,
                 Optional.ofNullable(given.path("FILE")));

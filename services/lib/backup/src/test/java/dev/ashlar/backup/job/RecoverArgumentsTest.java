@@ -30,6 +30,12 @@ class RecoverArgumentsTest {
     }
 
     @Test
+    void theJobTakesEmptyOptionsAsAbsent() {
+        assertThat(parse("--job --at=latest --timeline= --exclude-keyspaces= /file").words())
+                .containsExactly("--at", "latest", "/file");
+    }
+
+    @Test
     void theJobNeedsNoSource() {
         assertThat(parse("--job --at latest /file")).matches(job -> job.isJob() && job.isOfArchive());
     }
