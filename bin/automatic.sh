@@ -2,6 +2,7 @@
 # The environment `automatic`, in which the leading coordinator runs the stores' rollout. Sourced by bin/rollout.
 
 is_automatic() { [[ $environment == automatic && $service == store ]]; }
+rollout_settings() { echo "$overlay/automatic.yaml"; }
 
 # Sets `rollout_phase`, `rollout_step`, `rollout_text` and `rollout_figures` from the stores' StatefulSet. The phase is
 # `pending` until the coordinator has seen the pod template, a retry and a skip; `last_phase` is the one that it wrote.
@@ -26,10 +27,19 @@ completed_images() {
   kube -n "$namespace" get statefulset store --request-timeout=10s -o 'jsonpath={.metadata.annotations.status\.ashlar\.dev/completed}'
 }
 
+# Such as `10Gi: refused: data-store-0 ...`; nothing unless the coordinator grows the claims.
+disks_status() {
+  local seen='.metadata.annotations.status\.ashlar\.dev' text
+  text=$(kube -n "$namespace" get statefulset store --request-timeout=10s \
+    -o "jsonpath={$seen/disk-size}: {$seen/disks}: {$seen/disks-message}") || return 0
+  [[ $text == :* ]] || echo "${text%: }"
+}
+
 # Once Argo CD has applied our commit: whether its rollout is complete. Otherwise sets `trouble`, and `given_up` if waiting
 # will not help.
 rollout_complete() {
-  local skip="If this commit is the fix, raise ashlar.dev/rollout-skip in $overlay/automatic.yaml, commit and push"
+  local skip
+  skip="If this commit is the fix, raise ashlar.dev/rollout-skip in $(rollout_settings), commit and push"
   read_rollout
   [ "$rollout_phase" != complete ] || return 0
   trouble="the rollout is $rollout_text"

@@ -8,7 +8,7 @@
 environments() {
   local folder
   for folder in "$tree"/{overlays,environments}/*/; do
-    [ ! -d "$folder" ] || basename "$folder"
+    [ ! -d "$folder/store" ] || basename "$folder"
   done | sort -u | grep -vx current | tr '\n' ' '
 }
 
@@ -60,7 +60,7 @@ installation() { # OVERLAY
     function flush() { if (!strategy) printf "%s---\n", object; object = ""; strategy = 0 }
     /^---$/ { flush(); next }
     /^  name: (backup|store-backup|restore|rollout|rollout-metrics)$/ { strategy = 1 }
-    /^  annotations:$|^    ashlar.dev.rollout[-a-z]*:|^      automountServiceAccountToken:/ { next }
+    /^  annotations:$|^    ashlar.dev.(rollout[-a-z]*|disk-size):|^      automountServiceAccountToken:/ { next }
     /- name: ASHLAR_AUTOMATIC_ROLLOUT$/ { getline; next }
     { match($0, /^ *(- )?/) }
     skipped && RLENGTH > skipped { next }
@@ -119,7 +119,7 @@ refuse_misplaced_components() { # TO: a folder of environments/
     for below in "$tree"/overlays/{rolling,current}/"$each"; do
       for name in $(components_of "$below"); do
         case $below:$name in
-          *:zone-spread | *:backup) die "$1 brings components/$name itself: take it out of $below, commit and push, then switch again; nothing was changed" ;;
+          *:zone-spread | */rolling/*:backup) die "$1 brings components/$name itself: take it out of $below, commit and push, then switch again; nothing was changed" ;;
           */rolling/store:auth* | */rolling/store:tls | */rolling/store:openshift | */rolling/store:storage-class)
             die "components/$name would not reach the backup: move it from $below to $tree/overlays/current/store, commit and push, then switch again; nothing was changed"
             ;;
@@ -133,4 +133,56 @@ refuse_misplaced_components() { # TO: a folder of environments/
     [[ $name != backup/* && $name != restore/* ]] || grep -qxF "$name" <<< "$used" ||
       die "$old names components/$name, but this installation does not use that folder: name it in $tree/overlays/current/store, commit and push, then switch again; nothing was changed"
   done
+}
+
+# The components of the stores that run, in the order in which Kustomize applies them.
+applied_components() {
+  local top=$tree/overlays/current overlay all=''
+  [ "$(parameter environment)" = current ] || top=$running
+  while read -r overlay; do all="$(components_of "$overlay" | tr '\n' ' ')$all"; done < <(layers "$top/store")
+  echo "$all"
+}
+
+uses() { [[ " $(applied_components)" == *" $1 "* ]]; } # COMPONENT
+
+# Components that patch the backup render without an error when there is none to patch.
+warn_of_missing_backup() {
+  local applied name list=$tree/overlays/current/store/kustomization.yaml
+  [ "$environment" != stopped ] || return 0
+  applied=" $(applied_components)"
+  if [[ $applied != *' backup '* ]]; then
+    say "warning: this installation makes no nightly backup. Add ../../../components/backup to $list, as the first component"
+    return
+  fi
+  for name in auth auth/prepare tls openshift storage-class backup/s3 backup/identity; do
+    [[ "${applied% backup *} " != *" $name "* ]] ||
+      say "warning: components/$name does not reach the nightly backup. List it after components/backup in $list"
+  done
+}
+
+# Prints why the pods of a folder would stay Pending, or nothing.
+missing_zones() { # FOLDER
+  local nodes overlay label=topology.kubernetes.io/zone
+  [[ $(layers "$1/store" | while read -r overlay; do components_of "$overlay"; done) == *zone-spread* ]] || return 0
+  if ! nodes=$(kube get nodes --request-timeout=10s -o "jsonpath={range .items[*]}zone={.metadata.labels.${label//./\\.}};{end}"); then
+    say "warning: kubectl cannot read the nodes. Check that they have the label $label, which ${1##*/} needs" >&2
+  elif [[ -n $nodes && -z ${nodes//zone=;/} ]]; then
+    echo "no node has a zone, so the pods of ${1##*/} would stay Pending. Label the nodes first: kubectl label nodes --all $label=one"
+  fi
+}
+
+refuse_missing_zones() { # FOLDER
+  local why
+  why=$(missing_zones "$1")
+  [[ -z $why || -n $force ]] || die "$why (FORCE=1 continues without); nothing was changed"
+}
+
+# A stop is the last command before a restore deletes the claims.
+warn_before_restore() {
+  local why size
+  why=$(missing_zones "$(folder_of recovery)")
+  [ -z "$why" ] || say "warning: delete no claim for a restore yet: $why"
+  size=$(yaml_first "$tree/environments/automatic/store/automatic.yaml" ashlar.dev/disk-size)
+  [ -z "$size" ] ||
+    say "warning: recovery does not grow new claims to $size. Before a restore, see docs/operations/install.md#disks"
 }

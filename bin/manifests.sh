@@ -51,6 +51,37 @@ yaml_set() { # FILE KEY PATTERN NEW
   yaml_get "$1" "$2" "$3" > /dev/null && yaml_changed=$(yaml_scan "$@") && printf '%s\n' "$yaml_changed" > "$1"
 }
 
+# The lines of the entry of a top-level list whose `name` matches, as `FIRST,LAST`; nothing unless there is exactly one.
+yaml_entry() { # FILE LIST PATTERN
+  LIST=$2 PATTERN=$3 LC_ALL=C awk -v quote="[\"']?" '
+    function close_entry() { if (named) { found++; range = first "," last }; named = 0 }
+    { sub(/#.*/, "") }
+    /^[A-Za-z]/ { close_entry(); inside = $0 ~ "^" ENVIRON["LIST"] ":"; next }
+    !inside { next }
+    /^[ \t]*-/ { close_entry(); first = NR }
+    { last = NR }
+    $0 ~ "[ \t{,]name:[ \t]*" quote ENVIRON["PATTERN"] quote "([ \t\r,}]|$)" { named = 1 }
+    END { close_entry(); if (found == 1) print range }' "$1"
+}
+
+# Adds the first entry to the `components` of a kustomization.
+list_component() { # FILE ENTRY
+  yaml_changed=$(ENTRY=$2 LC_ALL=C awk '
+    function add(text) { print text (/\r$/ ? "\r" : ""); done = 1; pending = 0 }
+    BEGIN { entry = ENVIRON["ENTRY"] }
+    pending && /^[ \t]*-/ { match($0, /^[ \t]*/); add(substr($0, 1, RLENGTH) "- " entry) }
+    pending && /^[A-Za-z]/ { add("  - " entry) }
+    !done && match($0, /^components:[ \t]*\[/) { $0 = substr($0, 1, RLENGTH) entry ", " substr($0, RLENGTH + 1); done = 1 }
+    !done && /^components:/ { pending = 1 }
+    { print }
+    END { if (!done) { if (!pending) add("components:"); add("  - " entry) } }' "$1") && printf '%s\n' "$yaml_changed" > "$1"
+}
+
+unlist_component() { # FILE PATTERN
+  yaml_changed=$(yaml_scan "$1" - "$2" @gone@ |
+    LC_ALL=C sed -E "/^[[:space:]]*-[[:space:]]*[\"']?@gone@/d; s/[\"']?@gone@[\"']?(, ?)?//g") && printf '%s\n' "$yaml_changed" > "$1"
+}
+
 # The folder of the same service that an overlay builds on, as a path from the repository's root.
 built_on() ( # OVERLAY [KUSTOMIZATION]: default its own
   entry=$(yaml_values "${2:-$1/kustomization.yaml}" - "^[.][.]/.*/${1##*/}/?\$" | sed -n 1p)

@@ -6,9 +6,10 @@ recovery_list=$tree/overlays/current/store/kustomization.yaml
 recovery_request=$tree/overlays/current/store/recover/kustomization.yaml
 recovery_restore=$tree/components/restore/restore.yaml
 recovery_files=("$recovery_list" "$recovery_request" "$recovery_restore")
+claim_advice="components/backup in $recovery_list creates it, as does WAIT=0 $make switch TO=partitioned"
 
 recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
-  local at=${1:-} timeline=${2:-} exclude=${3:-} disk=${4:-} image target
+  local at=${1:-} timeline=${2:-} exclude=${3:-} disk=${4:-} target
   local clock='[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?'
   [[ ! $at =~ ^$clock$ ]] || die "$at has no time zone: add Z for UTC, or an offset such as +01:00; nothing was changed"
   [[ $at =~ ^(latest|$clock(Z|[+-][0-9]{2}:[0-9]{2}))$ ]] ||
@@ -18,28 +19,32 @@ recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
   [[ $exclude =~ ^([-a-z0-9]+(,[-a-z0-9]+)*)?$ ]] ||
     die "'$exclude' is not a list of keyspaces, such as EXCLUDE=team-a,team-b; nothing was changed"
   [[ $disk =~ ^([1-9][0-9]{0,5}[MGT]i)?$ ]] || die "'$disk' is not a size, such as DISK=20Gi; nothing was changed"
-  require_current
-  [ -f "$tree/components/recover/recover.yaml" ] ||
-    die "$tree lacks components/recover: take it from this version of Ashlar (bin/cluster does that); nothing was changed"
   [ "${running##*/}" != recovery ] ||
     die "a restore may be reading the last recovery: $make switch TO=stopped first; nothing was changed"
-  [ "${running##*/}" != rolling ] ||
-    die "the environment rolling has no claim for backups: WAIT=0 $make switch TO=partitioned first; nothing was changed"
-  refuse_restore_without_tls
+  refuse_recovery
   if can_see_jobs && ! kube -n "$namespace" get pvc backup > /dev/null; then
-    die "$namespace has no claim 'backup' for the file: WAIT=0 $make switch TO=partitioned creates it; nothing was changed"
+    die "$namespace has no claim 'backup' for the file: $claim_advice; nothing was changed"
   fi
   refuse_terminating_claim
   begin "${recovery_files[@]}"
-  image=$(recovery_image) || exit
   target="$at${timeline:+ of $timeline}${exclude:+ without $exclude}${disk:+ on $disk}"
-  if [ "$(recovery_target)" = "$target" ] && grep -qF "'$image'" "$recovery_request" && ! is_outdated; then
+  if [ "$(recovery_target)" = "$target" ] && recovery_has_image && ! is_outdated; then
     say "the recovery of $at is committed already"
   else
-    request_recovery "$at" "$timeline" "$image" "$exclude" "$disk" "$target"
+    request_recovery "$at" "$timeline" "$exclude" "$disk" "$target"
   fi
   again="$make recover AT=$at${timeline:+ TIMELINE=$timeline}${exclude:+ EXCLUDE=$exclude}${disk:+ DISK=$disk} again, which only waits"
   await_recovery
+}
+
+refuse_recovery() {
+  require_current
+  [ -f "$tree/components/recover/recover.yaml" ] ||
+    die "$tree lacks components/recover: take it from this version of Ashlar (bin/cluster does that); nothing was changed"
+  [ "${running##*/}" != rolling ] || uses backup ||
+    die "the environment rolling has no claim for backups: $claim_advice; nothing was changed"
+  refuse_restore_without_tls
+  refuse_missing_zones "$(folder_of recovery)"
 }
 
 # What the committed Job recovers; nothing without one.
@@ -75,6 +80,8 @@ recovery_image() {
   echo "$(parameter registry)/$reference"
 }
 
+recovery_has_image() { grep -qF "'$(recovery_image)'" "$recovery_request"; }
+
 # Whether the committed Job has succeeded so long ago that `latest` is no longer true, or into a claim that is gone.
 is_outdated() {
   local ended claimed hour_ago=$(($(date +%s) - 3600)) format=+%Y-%m-%dT%H:%M:%SZ
@@ -84,19 +91,21 @@ is_outdated() {
   [[ -n $ended && ($ended < $hour_ago || $ended < $claimed) ]]
 }
 
-request_recovery() { # TIME TIMELINE IMAGE EXCLUDE DISK TARGET
-  local id file timeline='' exclude=''
+request_recovery() { # TIME TIMELINE EXCLUDE DISK TARGET
+  local id file image timeline='' exclude=''
+  image=$(recovery_image) || exit
   [ -z "$2" ] || timeline="--timeline, '$2', "
-  [ -z "$4" ] || exclude="--exclude-keyspaces, '$4', "
+  [ -z "$3" ] || exclude="--exclude-keyspaces, '$3', "
   id=$(date -u +%Y%m%d-%H%M%S)-$RANDOM
   file=/backup/point-in-time-$id.backup
   editing=("$recovery_list" "$recovery_restore")
   yaml_set "$recovery_restore" - '^/backup' "$file" || exit
-  [ -f "$recovery_request" ] || list_recovery
+  # As the first component, so that those for the cloud identity and OpenShift patch its Job.
+  [ -f "$recovery_request" ] || list_component "$recovery_list" ./recover
   mkdir -p "${recovery_request%/*}"
   cat > "$recovery_request" << END
 # Written by \`make recover\`. \`make switch\` removes it at the end of the recovery.
-# Target: $6
+# Target: $5
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 components:
@@ -105,37 +114,23 @@ patches:
   - target: {kind: Job, name: recover}
     patch: |
       - {op: replace, path: /metadata/name, value: recover-$id}
-      - {op: replace, path: /spec/template/spec/containers/0/image, value: '$3'}
+      - {op: replace, path: /spec/template/spec/containers/0/image, value: '$image'}
       - op: replace
         path: /spec/template/spec/containers/0/args
         value: [recover, --job, --at, '$1', $timeline$exclude$file]
 END
-  [ -z "$5" ] || cat >> "$recovery_request" << END
-      - {op: add, path: /spec/template/spec/containers/0/resources/requests/ephemeral-storage, value: $5}
+  [ -z "$4" ] || cat >> "$recovery_request" << END
+      - {op: add, path: /spec/template/spec/containers/0/resources/requests/ephemeral-storage, value: $4}
 END
   git add -- "$recovery_request"
   commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
-}
-
-# Makes the request the first component, so that those for the cloud identity and OpenShift patch its Job.
-list_recovery() {
-  LC_ALL=C awk '
-    function add(text) { print text (/\r$/ ? "\r" : ""); done = 1 }
-    pending && /^[ \t]*-/ { match($0, /^[ \t]*/); add(substr($0, 1, RLENGTH) "- ./recover"); pending = 0 }
-    !done && /^components:[ \t]*\[/ { sub(/\[/, "[./recover, "); done = 1 }
-    !done && /^components:/ { pending = 1 }
-    { print }
-    END { if (!done && !pending) { add("components:"); add("  - ./recover") } }' "$recovery_list" > "$scratch/list"
-  cat "$scratch/list" > "$recovery_list"
-  yaml_get "$recovery_list" - '^[.]/recover$' > /dev/null || exit
 }
 
 # Edits the files back; the caller commits them.
 withdraw_recovery() {
   editing=("${recovery_files[@]}")
   yaml_set "$recovery_restore" - '^/backup' /backup || exit
-  LC_ALL=C awk '!/^[ \t]*- \.\/recover[ \t\r]*$/ { sub(/\.\/recover, /, ""); print }' "$recovery_list" > "$scratch/list"
-  cat "$scratch/list" > "$recovery_list"
+  unlist_component "$recovery_list" '^[.]/recover$' || exit
   rm -r "${recovery_request%/*}"
 }
 
@@ -169,10 +164,16 @@ rollout: the backup is verified. These steps replace the cluster with it, and di
   $make switch TO=stopped
   kubectl -n $namespace delete pvc -l app.kubernetes.io/part-of=ashlar
   $make switch TO=recovery
-  $make switch TO=partitioned
+  $make switch TO=$(usual_environment)
 Stop the clients first: the restore refuses a cluster with keys. If a canary is running, $make rollback after the first step.
 To keep the cluster as it is, run only the last step.
 END
+}
+
+usual_environment() {
+  local started
+  started=$(last_started_folder)
+  case $started in */automatic | */rolling) echo "${started##*/}" ;; *) echo partitioned ;; esac
 }
 
 # The newest line of the Job's log, or why it has none.

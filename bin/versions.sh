@@ -52,27 +52,37 @@ read_versions() {
 
 # Lines `COMMIT IMAGE PARTITION RECORD [STEP]`, the newest first.
 version_history() {
-  local parameters=$tree/parameters/parameters.yaml example=https://git.example/you/ashlar.git
-  local commits commit reference at step repository
-  repository=$(parameter repoURL)
-  commits=$(pushed_commits HEAD "$version_file" "$parameters" ${rollout_file:+"$rollout_file"} | sed -n "1,${HISTORY_MAX}p") || return
+  local commits commit reference at step
+  commits=$(pushed_commits HEAD "$version_file" "$tree/parameters/parameters.yaml" ${rollout_file:+"$rollout_file"} |
+    sed -n "1,${HISTORY_MAX}p") || return
   for commit in $commits; do
-    # The history of a fork begins with the commits of Ashlar itself, whose tag this installation never ran.
-    if [[ $repository != "$example" && $(value_at "$commit" "$parameters" repoURL .) == "$example" ]]; then break; fi
-    reference=$(value_at "$commit" "$version_file" image "$(image_of "$service")")
+    if is_before_installation "$commit"; then break; fi
+    reference=$(image_at "$commit")
     [ -n "$reference" ] || continue
-    at=${rollout_file:+$(value_at "$commit" "$rollout_file" partition "$NUMBER")}
+    at=${rollout_file:+$(partition_at "$commit")}
     # For a merge, this finds the message of the merged commit.
     step=$(git log -1 --format=%B "$commit" -- "$version_file" | sed -En "s/^Rollout: $service (release|rollback).*/\1/p") || return
     echo "$commit $reference ${at:-0} $(record_of "$commit" "$reference") ${step##*$'\n'}"
   done
 }
 
+# The history of a fork begins with the commits of Ashlar itself, whose tag this installation never ran.
+is_before_installation() { # COMMIT
+  local example=https://git.example/you/ashlar.git
+  [[ $(value_at "$1" "$tree/parameters/parameters.yaml" repoURL .) == "$example" && $(parameter repoURL) != "$example" ]]
+}
+
+# Each takes a COMMIT.
+image_at() { value_at "$1" "$version_file" image "$(image_of "$service")"; }
+partition_at() { value_at "$1" "$rollout_file" partition "$NUMBER"; }
+was_automatic() { [ -n "$(value_at "$1" "$tree/overlays/current/$service/kustomization.yaml" - '/automatic/store/?$')" ]; }
+restore_version() { git restore --source="$1" --worktree -- "$version_file"; }
+
 # Whether the coordinator has recorded a complete rollout: completed, missing, or unneeded outside of `automatic`.
 record_of() { # COMMIT IMAGE
   if [[ $completed == any || " $completed " == *" ${2##*/}"[\ @]* ]]; then
     echo completed
-  elif [ -n "$(value_at "$1" "$tree/overlays/current/$service/kustomization.yaml" - '/automatic/store/?$')" ]; then
+  elif was_automatic "$1"; then
     echo missing
   else
     echo unneeded

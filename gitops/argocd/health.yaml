@@ -1,4 +1,4 @@
-# Argo CD's health check for the environment `automatic`. An administrator of Argo CD applies it once:
+# Argo CD's health check for automatic rollouts. An administrator of Argo CD applies it once:
 #   kubectl -n argocd patch configmap argocd-cm --patch-file gitops/argocd/health.yaml
 # A script replaces the built-in check of all StatefulSets, so `builtin` repeats that check for the others.
 data:
@@ -35,16 +35,26 @@ data:
       return (tonumber(annotations["ashlar.dev/rollout-" .. name] or "") or 0) > (tonumber(rollout(name)) or 0)
     end
 
+    local function withDisks()
+      local size = annotations["ashlar.dev/disk-size"] or ""
+      if size == "" or replicas == 0 then return builtin() end
+      local disks = rollout("disk-size") == size and rollout("disks") or "growing"
+      if disks == "ready" then return builtin() end
+      if disks == "growing" then return progressing("Waiting for the stores' claims to have " .. size) end
+      return {status = "Degraded", message = "The claims cannot grow: " .. rollout("disks-message")}
+    end
+
     if (status.observedGeneration or 0) == 0 or (obj.metadata.generation or 0) > status.observedGeneration then
       return progressing("Waiting for statefulset spec update to be observed...")
     end
-    if annotations["ashlar.dev/rollout"] ~= "automatic" or replicas == 0 then return builtin() end
+    if annotations["ashlar.dev/rollout"] ~= "automatic" or replicas == 0 then return withDisks() end
     if rollout("revision") ~= status.updateRevision or
       (rollout("phase") == "complete" and status.currentRevision ~= status.updateRevision) or
       (rollout("step") ~= "misconfigured" and (raised("retry") or raised("skip"))) then
       return progressing("Waiting for the leading coordinator to start the rollout")
     end
-    if rollout("phase") == "complete" then return builtin() end
+    if rollout("phase") == "complete" then return withDisks() end
+    if rollout("phase") == "progressing" and withDisks().status == "Degraded" then return withDisks() end
     -- Argo CD refreshes the message only when the health changes, so a step would soon be out of date.
     if rollout("phase") == "progressing" then return progressing("The leading coordinator is rolling out the stores") end
     return {status = "Degraded", message = "The rollout is " .. rollout("phase") .. ": " .. rollout("message")}

@@ -17,7 +17,7 @@ makeTokens: true
 store:
   # Three or more. One or two are for a trial: shards then keep that number of replicas.
   replicas: 3
-  # Size of each claim. Kubernetes does not let it change here later.
+  # Size of each claim. Kubernetes does not let it change here later: see rollout.diskSize.
   storage: 1Gi
   # Image tag of this service alone. Default: image.tag.
   tag:
@@ -73,6 +73,8 @@ rollout:
   retry: 0
   # Raise this number to roll out the revision of that upgrade without judgement.
   skip: 0
+  # The coordinator grows the stores' claims to this size, also those of later stores. Leave store.storage as it is.
+  diskSize:
 
 etcd:
   # etcd's API on port 2379 of the stores.

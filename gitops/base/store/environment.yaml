@@ -1,5 +1,7 @@
 # Each keyspace is a Service, which would add eight variables to the pod.
 - {op: add, path: /spec/template/spec/enableServiceLinks, value: false}
+# The status of a crashed container has its last log lines, which a rejection quotes after the pod is gone.
+- {op: add, path: /spec/template/spec/containers/0/terminationMessagePolicy, value: FallbackToLogsOnError}
 # Kubernetes expands $(NAME) only of variables that stand before, and the generated list is sorted: these come last.
 - op: add
   path: /spec/template/spec/containers/0/env/-

@@ -3,6 +3,7 @@ kind: PersistentVolumeClaim
 metadata:
   name: backup
   annotations:
+    stores: set # for kustomization.yaml, which removes it
     # a backup outlives the application that made it
     argocd.argoproj.io/sync-options: Prune=false,Delete=false
     # and is no difference where an environment has none (stopped)
@@ -21,6 +22,7 @@ kind: CronJob
 metadata:
   name: backup
   annotations:
+    stores: set
     # a night without a backup is told by the alert AshlarBackupOld, and is no reason to call the stores degraded
     argocd.argoproj.io/ignore-healthcheck: "true"
 spec:
@@ -80,6 +82,8 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: store-backup
+  annotations:
+    stores: set
 spec:
   podSelector:
     matchLabels:

@@ -2,6 +2,8 @@
 # install.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components:
+  - ../main-container
 replacements:
   - source: {kind: ConfigMap, name: parameters, fieldPath: data.clusterDomain}
     targets:

@@ -1,6 +1,8 @@
 # The stores serve etcd's API on port 2379, for programs that need etcd (docs/etcd.md). For the stores' overlay.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components:
+  - ../main-container
 patches:
   - target: {kind: StatefulSet, name: store}
     patch: |

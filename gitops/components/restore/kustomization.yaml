@@ -4,3 +4,8 @@ apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
   - restore.yaml
+replacements:
+  - source: {kind: StatefulSet, name: store, fieldPath: 'spec.template.spec.containers.[name=store].image'}
+    targets:
+      - select: {kind: Job, name: restore}
+        fieldPaths: ['spec.template.spec.containers.[name=restore].image']

@@ -2,6 +2,8 @@
 # when it changes. The Secret comes from cert-manager (component tls/cert-manager) or from ./make-certificates.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components:
+  - ../main-container
 patches:
   - target: {kind: StatefulSet}
     patch: |

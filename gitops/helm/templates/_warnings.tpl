@@ -23,7 +23,7 @@ WARNING: {{ $name }}.replicas=0 means the default, 3. To stop the cluster, set s
 
 WARNING: an even number of coordinators survives no more failures than one fewer. Prefer 1, 3 or 5.
 {{- end }}
-{{- $claim := .Values.store.storage | default "1Gi" }}
+{{- $claim := (.Values.rollout).diskSize | default .Values.store.storage | default "1Gi" }}
 {{- range $name, $limits := (.Values.etcd).keyspaces }}
 {{- $quota := include "ashlar.bytes" (($limits).quota | default 0) | float64 }}
 {{- $archives := and $.Values.backup.enabled ($.Values.backup.continuous).enabled | not | not }}

@@ -21,3 +21,6 @@
 {{- if and (.Values.rollout).automatic (int .Values.store.partition) }}
 {{- fail "with rollout.automatic=true the coordinator sets the partition: set store.partition=0" }}
 {{- end }}
+{{- if and (.Values.rollout).diskSize (not (.Values.rollout).automatic) }}
+{{- fail "rollout.diskSize needs rollout.automatic=true" }}
+{{- end }}

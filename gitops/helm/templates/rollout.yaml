@@ -1,5 +1,6 @@
 {{- /* gitops/environments/automatic has the same objects, with the reasons for their fields. */}}
 {{- if (.Values.rollout).automatic }}
+{{- $ordinals := until (max 16 (.Values.store.replicas | default 3) | int) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -9,11 +10,19 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [store], verbs: [get, patch]}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get]}
   - {apiGroups: [''], resources: [events], verbs: [create]}
+  - {apiGroups: [''], resources: [configmaps], resourceNames: [rollout-record], verbs: [get, create, patch]}
+  - apiGroups: ['']
+    resources: [persistentvolumeclaims]
+    verbs: [get, patch]
+    resourceNames:
+      {{- range $ordinals }}
+      - data-store-{{ . }}
+      {{- end }}
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, delete]
     resourceNames:
-      {{- range until (max 16 (.Values.store.replicas | default 3) | int) }}
+      {{- range $ordinals }}
       - store-{{ . }}
       {{- end }}
 ---

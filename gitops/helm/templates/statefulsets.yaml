@@ -65,6 +65,9 @@ metadata:
   {{- if and $store $automatic }}
   annotations:
     ashlar.dev/rollout: automatic
+    {{- with $.Values.rollout.diskSize }}
+    ashlar.dev/disk-size: {{ include "ashlar.text" . | quote }}
+    {{- end }}
     {{- range $setting, $default := dict "soak" "60s" "timeout" "10m" "thresholds" "" "retry" 0 "skip" 0 }}
     ashlar.dev/rollout-{{ $setting }}: {{ include "ashlar.text" (get $.Values.rollout $setting | default $default) | quote }}
     {{- end }}
@@ -109,6 +112,9 @@ spec:
         - name: {{ $name }}
           image: {{ include "ashlar.image" (list $ $name) }}
           imagePullPolicy: IfNotPresent
+          {{- if $store }}
+          terminationMessagePolicy: FallbackToLogsOnError
+          {{- end }}
           env:
             {{- include "ashlar.env" $first | trim | nindent 12 }}
             {{- include "ashlar.env" $env | trim | nindent 12 }}

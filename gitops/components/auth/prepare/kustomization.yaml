@@ -2,6 +2,8 @@
 # is refused. One roll-out with this before the one with auth, and a cluster that serves goes over without a stop.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components:
+  - ../../main-container
 patches:
   - target: {kind: StatefulSet}
     patch: |

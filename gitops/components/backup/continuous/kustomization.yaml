@@ -2,6 +2,8 @@
 # before backup/identity, openshift and tls, which patch the archiver. Adding it restarts the stores, one at a time.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+components:
+  - ../../main-container
 resources:
   - archiver.yaml
 patches:

@@ -4,7 +4,7 @@ kind: ReplacementTransformer
 metadata:
   name: backup
 replacements:
-  - source: {kind: StatefulSet, fieldPath: spec.template.spec.containers.0.image}
+  - source: {kind: StatefulSet, fieldPath: 'spec.template.spec.containers.[name=store].image'}
     targets:
       - select: {kind: CronJob}
         fieldPaths: [spec.jobTemplate.spec.template.spec.containers.0.image]

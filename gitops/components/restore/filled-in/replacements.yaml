@@ -4,7 +4,7 @@ kind: ReplacementTransformer
 metadata:
   name: restore
 replacements:
-  - source: {kind: StatefulSet, fieldPath: spec.template.spec.containers.0.image}
+  - source: {kind: StatefulSet, fieldPath: 'spec.template.spec.containers.[name=store].image'}
     targets:
       - select: {kind: Job, name: restore}
         fieldPaths: [spec.template.spec.containers.0.image]

@@ -7,6 +7,14 @@ rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [store], verbs: [get, patch]}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get]}
   - {apiGroups: [''], resources: [events], verbs: [create]}
+  # The record of verdicts. The coordinator creates it, so that no sync or prune touches it.
+  - {apiGroups: [''], resources: [configmaps], resourceNames: [rollout-record], verbs: [get, create, patch]}
+  - apiGroups: ['']
+    resources: [persistentvolumeclaims]
+    verbs: [get, patch]
+    resourceNames: [data-store-0, data-store-1, data-store-2, data-store-3, data-store-4, data-store-5,
+                    data-store-6, data-store-7, data-store-8, data-store-9, data-store-10, data-store-11,
+                    data-store-12, data-store-13, data-store-14, data-store-15]
   - apiGroups: ['']
     resources: [pods]
     verbs: [get, delete]

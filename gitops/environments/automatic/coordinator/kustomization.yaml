@@ -6,15 +6,7 @@ resources:
   - access.yaml
   - network.yaml
 patches:
-  - patch: |
-      apiVersion: apps/v1
-      kind: StatefulSet
-      metadata: {name: coordinator}
-      spec:
-        template:
-          spec:
-            automountServiceAccountToken: true
-            containers: [{name: coordinator, env: [{name: ASHLAR_AUTOMATIC_ROLLOUT, value: 'true'}]}]
+  - path: automatic.yaml
 replacements:
   - source: {kind: StatefulSet, name: coordinator, fieldPath: metadata.namespace}
     targets: # "no namespace" is the first selector before kustomize 5.8, and the second from then on

@@ -4,6 +4,8 @@ kind: StatefulSet
 metadata:
   name: store
   annotations:
+    # The coordinator grows the stores' claims to this size.
+    # ashlar.dev/disk-size: 10Gi
     ashlar.dev/rollout: automatic
     # How long the updated pods are judged before each further pod.
     ashlar.dev/rollout-soak: 60s

@@ -17,7 +17,7 @@ replacements:
   - source: {kind: ConfigMap, name: parameters, fieldPath: data.registry}
     targets:
       - select: {kind: StatefulSet}
-        fieldPaths: [spec.template.spec.containers.*.image]
+        fieldPaths: ['spec.template.spec.containers.[name=store].image']
         options: {delimiter: /, index: -1}
 transformers:
   - ../../../components/backup/filled-in

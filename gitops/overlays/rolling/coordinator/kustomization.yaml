@@ -12,9 +12,9 @@ replacements:
   - source: {kind: StatefulSet, fieldPath: spec.replicas}
     targets:
       - select: {kind: StatefulSet}
-        fieldPaths: ['spec.template.spec.containers.0.env.[name=ASHLAR_EXPECT].value']
+        fieldPaths: ['spec.template.spec.containers.[name=coordinator].env.[name=ASHLAR_EXPECT].value']
   - source: {kind: ConfigMap, name: parameters, fieldPath: data.registry}
     targets:
       - select: {kind: StatefulSet}
-        fieldPaths: [spec.template.spec.containers.*.image]
+        fieldPaths: ['spec.template.spec.containers.[name=coordinator].image']
         options: {delimiter: /, index: -1}

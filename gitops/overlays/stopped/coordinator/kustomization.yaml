@@ -13,5 +13,5 @@ replacements:
   - source: {kind: ConfigMap, name: parameters, fieldPath: data.registry}
     targets:
       - select: {kind: StatefulSet}
-        fieldPaths: [spec.template.spec.containers.*.image]
+        fieldPaths: ['spec.template.spec.containers.[name=coordinator].image']
         options: {delimiter: /, index: -1}

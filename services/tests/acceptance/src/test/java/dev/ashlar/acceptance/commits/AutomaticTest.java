@@ -15,6 +15,7 @@ class AutomaticTest {
               case $* in
                 *port-forward*) echo 'Forwarding from 127.0.0.1:1 -> 9000' ;;
                 *name=coordinator*) echo coordinator-0 ;;
+                *ASHLAR_VERSION*) echo "${IMAGES:-}" ;;
                 *applications*) echo "Synced|Healthy|$(git rev-parse HEAD)|Succeeded|" ;;
                 *statefulset*) echo "$SET" ;;
               esac
@@ -34,7 +35,7 @@ class AutomaticTest {
     /** Regression: the README measured native images, while the guide installed JVM images without a canary. */
     @Test
     void installGuideLeadsToNativeImagesAndAutomatic() throws Exception {
-        assertThat(Programs.ROOT.resolve("docs/operations/install.md"))
+        assertThat(Programs.ROOT.resolve("gitops/README.md"))
                 .content()
                 .containsSubsequence("make images NATIVE=1", "make switch TO=automatic WAIT=0", "-k gitops/bootstrap");
 
@@ -73,6 +74,39 @@ class AutomaticTest {
         assertThat(user.refused(command.formatted("a|2 b|2 b|0|0|0|0|held|x||no metrics")))
                 .contains("no metrics");
         assertThat(user.refused("WAIT=1 bin/rollout release 2.0.0")).contains("verdict is unknown");
+    }
+
+    /** Regression: with Kustomize's {@code images:} above version.yaml, a release that changed nothing was "done". */
+    @Test
+    void releaseComparesTheImagesThatRun() throws Exception {
+        user.run("bin/rollout switch automatic && bin/rollout release 2.0.0");
+        String command = CLUSTER + "WAIT=1 SET='b|2 b|2 b|0|0|0|0|complete|||' IMAGES='store-0 %s' bin/rollout release 2.0.0";
+
+        assertThat(user.refused(command.formatted("r/store:1.0.0 r/store:2.0.0"))).contains("store-0 runs r/store:1.0.0", "'images:'");
+        assertThat(user.refused(command.formatted("r:5000/store@sha256:0 r/store:1.0.0"))).contains("store:1.0.0");
+        assertThat(user.run(command.formatted("r:5000/store@sha256:0 r/store:2.0.0"))).contains("done");
+        assertThat(user.run(command.formatted("mirror/store:2.0.0@sha256:0"))).contains("done");
+    }
+
+    @Test
+    void oneComponentAddsBackupsThatSurviveARecovery() throws Exception {
+        String store = "gitops/overlays/current/store";
+        String auth = "  - ../../../components/auth\n";
+        String backup = "  - ../../../components/backup\n";
+        assertThat(user.run("bin/rollout switch automatic")).contains("makes no nightly backup");
+        user.append(store + "/kustomization.yaml", backup);
+        assertThat(user.run("bin/rollout status")).contains("components/auth does not reach the nightly backup");
+
+        user.replace(store + "/kustomization.yaml", auth + backup, backup + auth);
+        user.push();
+
+        assertThat(user.run("bin/rollout status")).doesNotContain("warning");
+        var nightly = user.render(store).only("CronJob");
+        assertThat(nightly.findValue("image").asText()).isEqualTo("registry.example/ashlar/store:0.1.0");
+        user.run("bin/rollout recover latest && bin/rollout switch stopped");
+        assertThat(user.render(store).objects()).map(Rendering::id).doesNotContain("CronJob/backup");
+        user.run("bin/rollout switch recovery");
+        assertThat((Object) user.render(store).only("CronJob")).isEqualTo(nightly);
     }
 
     @Test

@@ -182,6 +182,9 @@ class ForkMergeTest {
                     pod.remove("schedulingGates");
                 }
                 JsonNode container = object.at("/spec/template/spec/containers/0");
+                if (container.path("terminationMessagePolicy").asText().equals("FallbackToLogsOnError")) {
+                    ((ObjectNode) container).remove("terminationMessagePolicy");
+                }
                 ((ArrayNode) container.path("env"))
                         .removeIf(variable -> variable.path("name").asText().equals("ASHLAR_VERSION")
                                 && variable.path("value").equals(container.path("image")));

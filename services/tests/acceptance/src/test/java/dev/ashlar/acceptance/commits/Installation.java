@@ -86,7 +86,11 @@ record Installation(Path folder) {
 
     /** The StatefulSet of an overlay as text, such as {@code 2.0.0 x5 partition 4}. */
     String running(String overlay) throws Exception {
-        JsonNode set = render(overlay).only("StatefulSet");
+        return running(overlay, "StatefulSet");
+    }
+
+    String running(String overlay, String id) throws Exception {
+        JsonNode set = render(overlay).only(id);
         return "%s x%s partition %s"
                 .formatted(
                         set.findValue("image").asText().replaceAll(".*:", ""),

@@ -144,6 +144,16 @@ class RecoverTest {
     }
 
     @Test
+    void nodesWithoutZonesAreFoundBeforeAClaimIsDeleted() throws Exception {
+        String rollout = withKubectl("*nodes*) echo \"zone=;zone=$ZONE;\" ;;") + "WAIT=0 FORCE=0 bin/rollout ";
+
+        assertThat(user.refused(rollout + "recover latest")).contains("no node has a zone");
+        assertThat(user.run(rollout + "switch stopped")).contains("delete no claim", "kubectl label nodes");
+        assertThat(user.refused(rollout + "switch recovery")).contains("would stay Pending");
+        user.run("ZONE=a " + rollout + "switch recovery");
+    }
+
+    @Test
     void wrongTargetsAreRefusedBeforeACommit() throws Exception {
         assertThat(user.refused("bin/rollout recover 2027-01-31T14:05:09")).contains("no time zone");
         assertThat(user.refused("bin/rollout recover \"latest', --list\"")).contains("is not a time");

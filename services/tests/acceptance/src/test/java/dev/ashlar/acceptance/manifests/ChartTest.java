@@ -54,9 +54,10 @@ class ChartTest {
     void automaticRolloutEqualsItsEnvironment() throws Exception {
         Files.writeString(
                 directory.resolve("gitops/parameters/parameters.yaml"), "  apiServerPort: \"8444\"\n", APPEND);
+        replace(directory.resolve("gitops/environments/automatic/store/automatic.yaml"), "# ashlar.dev/", "ashlar.dev/");
 
         assertSame(
-                helm("{rollout: {automatic: true}, apiServerPort: 8444}"),
+                helm("{rollout: {automatic: true, diskSize: 10Gi}, apiServerPort: 8444}"),
                 overlays("environments/automatic", "api-server-port", "api-server-port"));
     }
 
@@ -302,6 +303,7 @@ class ChartTest {
             {etcd: {enabled: true, keyspaces: {a: {quota: 2GB}}}}    | quota
             {etcd: {enabled: true, keyspaces: {store-headless: {}}}} | store-headless
             {etcd: {enabled: true, retention: 5}}                    | retention
+            {rollout: {diskSize: 2Gi}}                               | rollout.automatic=true
             {restore: {enabled: true}}                               | backup.enabled=true
             """)
     void mistakesAreRefused(String values, String reason) throws Exception {

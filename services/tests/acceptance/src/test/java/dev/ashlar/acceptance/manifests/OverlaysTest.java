@@ -225,7 +225,7 @@ class OverlaysTest {
         List<String> named = new ArrayList<>(OF_STORES);
         named.addAll(OF_COORDINATORS);
         // Environments and overlays/current name the first five; the others add nothing.
-        named.addAll(List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open"));
+        named.addAll(List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open", "main-container"));
 
         try (Stream<Path> files = Files.walk(components)) {
             assertThat(files.filter(file -> file.endsWith("kustomization.yaml"))
@@ -233,6 +233,23 @@ class OverlaysTest {
                             .filter(name -> !name.endsWith("filled-in")))
                     .isSubsetOf(named);
         }
+    }
+
+    /** Regression: Kustomize puts a new container first, where it got the tokens and a second registry. */
+    @Test
+    void aSidecarGetsNothingOfTheStore() throws Exception {
+        Path gitops = directory.resolve("gitops");
+        copy(ROOT.resolve("gitops"), gitops);
+        Path current = gitops.resolve("overlays/current/store");
+        JsonNode store = only("StatefulSet", build(current)).at("/spec/template/spec/containers/0");
+        Files.writeString(
+                gitops.resolve("overlays/rolling/store/replicas.yaml"),
+                "  template: {spec: {containers: [{name: proxy, image: images.example/proxy}]}}\n",
+                APPEND);
+
+        assertThat(only("StatefulSet", build(current)).findValue("containers"))
+                .map(JsonNode::toString)
+                .containsExactly(store.toString(), "{\"image\":\"images.example/proxy\",\"name\":\"proxy\"}");
     }
 
     @Test

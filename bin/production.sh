@@ -1,0 +1,153 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # bin/rollout sources this file, and shares its variables and functions
+# The commands of bin/rollout for the production overlay that OVERLAY names. These functions replace those that know
+# the files of the environments. Components take the place of environments: stop, restore and partition.
+
+production=${OVERLAY:?}
+production=${production%/}
+production=${production#"$root"/}
+list=$production/kustomization.yaml parameters_file=$production/parameters.env
+base=$(yaml_values "$list" - '/production/base/?([?]|$)')
+[ -n "$base" ] || die "$list is no production overlay: OVERLAY is a path from the repository's root; nothing was changed"
+[ -z "${CLUSTER:-}${ENVIRONMENT:-}" ] || die "OVERLAY excludes CLUSTER and ENVIRONMENT; nothing was changed"
+
+bootstrap_value() { yaml_values "$production/bootstrap/kustomization.yaml" - "^$1=" | sed 's/^[^=]*=//'; } # NAME
+application() { bootstrap_value namespace; }
+namespace=${NAMESPACE:-$(yaml_first "$list" namespace)} argocd=$(bootstrap_value argocd)
+
+# Components and their parameters
+
+component_pattern() { echo "/production/$1/?([?]|\$)"; }
+uses() { [ -n "$(yaml_values "$list" - "$(component_pattern "$1")")" ]; }
+use() { uses "$1" || list_component "$list" "${base%/base*}/$1${base##*/base}"; }
+drop() { unlist_component "$list" "$(component_pattern "$1")"; }
+
+last_value() { tr -d '\r' | sed -n "s/^ *$1=//p" | tail -n 1; } # NAME
+parameter() { last_value "$1" < "$parameters_file"; }
+set_parameter() { # NAME VALUE: an empty value removes the line
+  awk -v name="$1" -v value="$2" '$0 !~ "^ *" name "="; END { if (value != "") print name "=" value }' "$parameters_file" > "$scratch/edited"
+  cat "$scratch/edited" > "$parameters_file"
+}
+
+# Version, replicas and partition
+
+entry_lines() { yaml_entry "${2:-$list}" "$1" "(ashlar/)?$service"; } # LIST [FILE]
+entry_value() { # LIST KEY [FILE]: of the service's entry
+  local lines
+  lines=$(entry_lines "$1" "${3:-}")
+  [ -z "$lines" ] || sed -n "${lines}p" "${3:-$list}" | yaml_scan - "$2" .
+}
+set_entry_value() { # LIST KEY VALUE
+  LC_ALL=C sed -E "$(entry_lines "$1")s/^([^#]*$2:[[:space:]]*)[^[:space:],}]+/\\1$3/" "$list" > "$scratch/edited"
+  cat "$scratch/edited" > "$list"
+}
+
+usual_environment() { if uses partition; then echo partitioned; else echo automatic; fi; }
+is_automatic() { [ "$service" = store ] && ! uses '(stop|partition)'; }
+rollout_settings() { echo "$production/settings.yaml"; }
+warn_of_missing_backup() { uses s3 || say "warning: backups stay in the cluster, and are lost with it. Add the component s3 to $list"; }
+
+locate() {
+  if uses stop; then environment=stopped; elif uses restore; then environment=recovery; else environment=$(usual_environment); fi
+  running=$environment folder=$environment
+}
+
+load() {
+  overlay=$production version_file=$list replicas_file=$list rollout_file='' partition=0
+  image=$(entry_value images newName) version=$(entry_value images newTag) replicas=$(entry_value replicas count)
+  [[ -n $image && -n $version && $replicas =~ $NUMBER ]] ||
+    die "$list needs newName and newTag for ashlar/$service in 'images', and a count in 'replicas', each entry on its own lines"
+  image=${image#*/}
+  if [ "$service" = store ] && uses partition; then
+    rollout_file=$parameters_file partition=$(parameter partition)
+    [[ ${partition:=0} =~ $NUMBER ]] || die "the partition in $parameters_file is not a number"
+  fi
+}
+
+image_registry() { entry_value images newName | cut -d / -f 1; }
+set_version() {
+  [ -z "$(entry_value images digest)" ] || die "$list pins $service by a digest, which overrides any tag: edit both by hand; nothing was changed"
+  [[ $1 =~ ^[A-Za-z0-9_.:@-]+$ ]] && set_entry_value images newTag "'$1'" && version=$1
+}
+set_replicas() { set_entry_value replicas count "$1" && replicas=$1; }
+set_partition() { [ -z "$rollout_file" ] || { set_parameter partition "$1" && partition=$1; }; }
+
+# The history: each takes a COMMIT
+
+image_at() {
+  git show "$1:$list" > "$scratch/earlier" 2> /dev/null || return 0
+  echo "$(entry_value images newName "$scratch/earlier"):$(entry_value images newTag "$scratch/earlier")" | sed '/:$/d'
+}
+is_before_installation() { [ -n "$(value_at "$1" "$list" newTag '^VERSION$')" ]; }
+partition_at() { { git show "$1:$parameters_file" 2> /dev/null || true; } | last_value partition; }
+was_automatic() { [[ $service == store && -z $(value_at "$1" "$list" - "$(component_pattern partition)") ]]; }
+restore_version() { set_version "$(image_at "$1" | sed 's|.*/||; s|^[^:]*:||')"; }
+
+# Stop, restore and recovery
+
+switch() { # ENVIRONMENT
+  local to=${1:-} at
+  [[ $to =~ ^(automatic|partitioned|stopped|recovery)$ ]] ||
+    die "no environment '$to': $make switch TO=... takes one of: automatic partitioned stopped recovery"
+  begin "${recovery_files[@]}"
+  at=$(parameter partition)
+  if uses partition; then
+    [[ ${at:-0} == 0 || $to == stopped || $to == "$environment" ]] ||
+      die "a release is in progress: store is at partition $at. $make promote or $make rollback comes first"
+  elif [ "$to" = partitioned ]; then
+    refuse_rejected_revision "$to"
+  fi
+  editing=("${recovery_files[@]}")
+  case $to in
+    stopped) drop restore; use stop ;;
+    recovery) drop stop; use restore ;;
+    automatic) drop '(stop|restore|partition)'; withdraw_recovery; set_parameter restoreFrom '' ;;
+    partitioned) drop '(stop|restore)'; withdraw_recovery; set_parameter restoreFrom ''; use partition ;;
+  esac
+  if git diff --quiet -- "${editing[@]}"; then
+    editing=()
+    say "the environment already is $to"
+  else
+    commit "Switch to $to" '' "switch $to" "${editing[@]}"
+  fi
+  again="$make switch TO=$to again, which only waits"
+  locate
+  version_file='' rollout_file=''
+  for service in store coordinator; do # the stores first, since their rollout may say why the Application is not Healthy
+    [ "$to" = stopped ] || load
+    await
+  done
+}
+
+recovery_files=("$list" "$parameters_file")
+claim_advice='Argo CD creates it with the next sync'
+
+# The overlay always has the claim and the Job's image, and a restore needs neither zones nor further components.
+refuse_recovery() { :; }
+recovery_has_image() { :; }
+
+recovery_job() { echo "recover-$(parameter recoverId)"; }
+recovery_target() {
+  local timeline exclude disk
+  timeline=$(parameter recoverTimeline) exclude=$(parameter recoverExclude) disk=$(parameter recoverDisk)
+  ! uses recover || echo "$(parameter recoverAt)${timeline:+ of $timeline}${exclude:+ without $exclude}${disk:+ on $disk}"
+}
+
+set_recovery() { # [ID TIME TIMELINE EXCLUDE DISK]
+  local name
+  editing=("${recovery_files[@]}")
+  for name in Id At Timeline Exclude Disk; do
+    set_parameter "recover$name" "${1:-}"
+    [ $# = 0 ] || shift
+  done
+}
+
+request_recovery() { # TIME TIMELINE EXCLUDE DISK
+  set_recovery "$(date -u +%Y%m%d-%H%M%S)-$RANDOM" "$@"
+  use recover
+  commit "Recover the state of $1" '' "recover $1" "${recovery_files[@]}"
+}
+
+withdraw_recovery() {
+  set_recovery
+  drop recover
+}

@@ -1,0 +1,40 @@
+# Both services with automatic canaries, tokens, etcd's API and nightly backups. It also has every optional workload,
+# marked `ashlar.dev/omit`, so that components such as tls reach them in any order. ../finish drops the marked objects.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+  - ../../base/coordinator
+  - ../../base/store
+configMapGenerator:
+  - name: parameters
+    literals:
+      - clusterDomain=cluster.local
+      - partition=0
+      - prometheusNamespace=monitoring
+      - prometheusRelease=kube-prometheus-stack
+      - recoverDisk=2Gi
+      - recoverExclude=
+      - recoverTimeline=
+      - restoreFrom=/backup
+    options:
+      annotations: {config.kubernetes.io/local-config: 'true'}
+components:
+  - ../../environments/automatic
+  - ../../components/backup
+  - ../../components/backup/continuous
+  - ../../components/restore
+  - ../../components/recover
+  - ../../components/auth
+  - ../../components/etcd
+patches:
+  - path: zones.yaml
+  - target: {name: archiver|store-archiver|restore|recover|store-recover}
+    patch: '{kind: Any, metadata: {name: any, annotations: {ashlar.dev/omit: unused}}}'
+  - patch: |
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: store}
+      spec: {template: {spec: {containers: [{name: store, env: [{name: ASHLAR_LOG_RESERVE, $patch: delete}]}]}}}
+# The overlay's `images:` then sets the version of all workloads.
+images:
+  - {name: set, newName: ashlar/store}

@@ -1,0 +1,5 @@
+# It must exist before the first sync, for the Secrets.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: ashlar

@@ -1,0 +1,44 @@
+# Applies and removes the annotations that the components have set.
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: log-reserve
+target: {annotationSelector: ashlar.dev/log-reserve}
+patch: |
+  apiVersion: apps/v1
+  kind: StatefulSet
+  metadata: {name: store}
+  spec: {template: {spec: {containers: [{name: store, env: [{name: ASHLAR_LOG_RESERVE, value: 'true'}]}]}}}
+---
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: forget-log-reserve
+target: {annotationSelector: ashlar.dev/log-reserve}
+patch: |
+  - {op: remove, path: /metadata/annotations/ashlar.dev~1log-reserve}
+---
+# overlays/stopped/store/replicas.yaml has the reason for the gate.
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: gate
+target: {name: store, annotationSelector: ashlar.dev/stop}
+patch: |
+  - {op: add, path: /spec/template/spec/schedulingGates, value: [{name: ashlar.dev/stopped}]}
+---
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: stop
+target: {annotationSelector: ashlar.dev/stop}
+patch: |
+  - {op: replace, path: /spec/replicas, value: 0}
+  - {op: remove, path: /metadata/annotations/ashlar.dev~1stop}
+---
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: omit
+target: {annotationSelector: ashlar.dev/omit}
+patch: '{$patch: delete, kind: Any, metadata: {name: any}}'

@@ -1,0 +1,7 @@
+# A Job fills an empty cluster from the newest backup, from the file of the parameter restoreFrom, or from the result of
+# ../recover. It refuses a cluster that has keys.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+patches:
+  - target: {name: restore, annotationSelector: ashlar.dev/omit=unused}
+    patch: '[{"op": "remove", "path": "/metadata/annotations/ashlar.dev~1omit"}]'

@@ -1,0 +1,202 @@
+package dev.ashlar.acceptance.commits;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import static dev.ashlar.acceptance.commits.Rendering.variables;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The production overlay as its owner edits it, by hand and by the commands. The drills {@code life-*} run it. */
+class ProductionTest {
+    private static final String FOLDER = "gitops/overlays/production";
+    private static final String LIST = FOLDER + "/kustomization.yaml";
+    private static final String STORES = "StatefulSet/store";
+    private static final String SELECT = "export OVERLAY=" + FOLDER + "; ";
+
+    private Installation user;
+
+    @BeforeEach
+    void install(@TempDir Path directory) throws Exception {
+        user = Installation.create(directory);
+        user.run("git tag v1 && git push -q origin v1");
+        user.run("NAMESPACE=kv TAG=1.10 gitops/production/make-overlay " + FOLDER + " images.example:5000/you");
+        user.push();
+    }
+
+    @Test
+    void theGuideInstallsFromAnotherRepositoryInEightCommands() throws Exception {
+        String guide = Files.readString(Programs.ROOT.resolve("docs/operations/install.md"));
+        List<String> commands = guide.substring(guide.indexOf("    $ASHLAR/")).lines().takeWhile(line -> !line.isEmpty()).toList();
+        assertThat(guide).containsSubsequence("make images NATIVE=1", commands.getFirst());
+        assertThat(commands).hasSizeLessThanOrEqualTo(8).last().asString().contains("curl");
+
+        user.run("""
+                git checkout -q v1 && git init -q -b trunk ../mine && ASHLAR=$PWD && cd ../mine
+                export BASE_URL=file://${PWD%/*}/origin.git
+                git remote add origin git@git.example:me/mine.git
+                """ + commands.getFirst());
+
+        assertThat(user.file("../mine/ashlar/kustomization.yaml")).content().contains("//gitops/production/base?ref=v1");
+        Rendering cluster = user.render("../mine/ashlar");
+        assertThat(workloads(cluster)).map(Rendering::id).containsExactlyInAnyOrder(STORES, "StatefulSet/coordinator", "CronJob/backup");
+        assertThat(variables(cluster.only(STORES)))
+                .containsEntry("ASHLAR_AUTH", "on")
+                .containsEntry("ASHLAR_VERSION", "registry.example/you/ashlar/store:" + Programs.VERSION)
+                .containsKey("ASHLAR_ETCD_PORT")
+                .doesNotContainKey("ASHLAR_LOG_RESERVE");
+        assertThat(user.render("../mine/ashlar/bootstrap").only("Application").at("/spec/source"))
+                .map(JsonNode::asText)
+                .containsExactly("ashlar", "git@git.example:me/mine.git", "trunk");
+    }
+
+    @Test
+    void makeOverlayRefusesMistakesAndOverwritesNothing() throws Exception {
+        String script = " gitops/production/make-overlay ";
+        assertThat(user.run("!" + script + FOLDER + " r")).contains("is a cluster already");
+        user.git("checkout", "-q", "-b", "unedited", "v1");
+
+        assertThat(user.run("!" + script + "bin r")).contains("exists already");
+        assertThat(user.run("!" + script + "kv https://r")).contains("REGISTRY");
+        assertThat(user.run("!" + script + "kv r tsl")).contains("no component 'tsl'");
+        assertThat(user.run("! NAMESPACE=default" + script + "kv r")).contains("Argo CD's own");
+        assertThat(user.run("! REPO_URL=https://me:word@git.example/r" + script + "kv r")).contains("credentials").doesNotContain("word");
+        assertThat(user.git("status", "--porcelain")).isEmpty();
+    }
+
+    @Test
+    void componentsReachEveryWorkloadInEitherOrderAndNoSidecar() throws Exception {
+        List<String> components = List.of("production/tls", "production/s3", "components/openshift", "components/tls/cert-manager",
+                "components/cluster-domain", "components/storage-class", "components/api-server-port", "production/archiver",
+                "production/monitoring", "production/restore", "production/recover");
+        user.append(FOLDER + "/parameters.env", """
+                recoverAt=latest
+                recoverId=1
+                clusterDomain=example.org
+                storageClass=gp3
+                apiServerPort=8444
+                prometheusRelease=mine
+                prometheusNamespace=metrics
+                """);
+        user.replace(FOLDER + "/settings.yaml", "containers:\n", "containers:\n        - {name: proxy, image: proxy}\n");
+
+        Rendering forward = with(components);
+        Rendering backward = with(components.reversed());
+
+        assertThat((Object) forward.only(STORES)).isEqualTo(backward.only(STORES));
+        assertThat(forward.only(STORES).findValue("containers")).map(JsonNode::toString).contains("{\"image\":\"proxy\",\"name\":\"proxy\"}");
+        assertThat(variables(forward.only(STORES))).containsKeys("ASHLAR_TLS_DIR", "ASHLAR_LOG_RESERVE");
+        for (Rendering cluster : List.of(forward, backward)) {
+            for (String id : List.of("CronJob/backup", "Job/restore", "Deployment/archiver")) {
+                assertThat(cluster.only(id).toString()).contains("ashlar-tls", "ashlar-s3", "backup-token");
+            }
+            assertThat(workloads(cluster)).hasSize(6).allMatch(workload -> workload.findValue("image").asText().endsWith(":1.10"));
+            assertThat(cluster.objects()).flatMap(object -> object.findValuesAsText("namespace")).containsOnly("kv");
+            assertThat(cluster.toString()).doesNotContain("runAsUser", "DoNotSchedule", "cluster.local", "sync-wave", "argoproj.io/hook", "PruneLast", "log-reserve");
+            assertThat(cluster.only("Certificate/ashlar-tls").findValue("dnsNames"))
+                    .map(JsonNode::asText)
+                    .contains("*.store-headless.kv.svc.example.org", "coordinator.kv", "*.kv.svc")
+                    .noneMatch(name -> name.contains("ashlar"));
+            assertThat(cluster.only("PrometheusRule").findValuesAsText("release")).containsExactly("mine");
+            assertThat(cluster.only("NetworkPolicy/monitoring").toString()).contains("\"metrics\"");
+            assertThat(cluster.only("NetworkPolicy/rollout").toString()).contains("\"port\":8444");
+        }
+    }
+
+    @Test
+    void aStopWinsOverReplicasAndOtherComponents() throws Exception {
+        user.replace(LIST, "count: 3", "count: 5");
+
+        Rendering cluster = with(List.of("production/archiver", "production/stop", "production/restore"));
+
+        assertThat(workloads(cluster)).map(workload -> workload.at("/spec/replicas").asText()).containsExactly("0", "0");
+        assertThat(variables(cluster.only("StatefulSet/coordinator"))).containsEntry("ASHLAR_EXPECT", "5");
+        assertThat(cluster.only(STORES).findValue("schedulingGates").toString()).contains("ashlar.dev/stopped");
+    }
+
+    /** Regression: Argo CD pruned the ConfigMap that the old pods needed. */
+    @Test
+    void generatedObjectsAreNotPruned() throws Exception {
+        user.replace(LIST, "configMapGenerator:\n", "configMapGenerator:\n  - {name: settings, literals: [A=1]}\n");
+
+        assertThat(user.render(FOLDER).only("ConfigMap").toString()).contains("Prune=false", "IgnoreExtraneous");
+    }
+
+    @Test
+    void commandsEditOnlyTheirOwnValueAlsoInBlockStyle() throws Exception {
+        user.replace(LIST, "{name: ashlar/store, newName: images.example:5000/you/ashlar/store, newTag: '1.10'}",
+                "newTag: v1 # ours\n    name: ashlar/store\n    newName: images.example:5000/you/ashlar/store");
+        user.push();
+
+        user.run(SELECT + """
+                bin/rollout release 2.10 && bin/rollout release 3 && bin/rollout scale 5 &&
+                SERVICE=coordinator bin/rollout release 4 && bin/rollout rollback""");
+
+        assertThat(user.running(FOLDER, STORES)).isEqualTo("2.10 x5 partition 1000000");
+        assertThat(user.running(FOLDER, "StatefulSet/coordinator")).isEqualTo("4 x3 partition 0");
+        assertThat(user.file(LIST)).content().contains("'2.10' # ours");
+    }
+
+    @Test
+    void aManualPartitionReplacesTheAutomaticRollout() throws Exception {
+        assertThat(user.refused(SELECT + "bin/rollout rollback")).contains("no release of store before 1.10");
+
+        user.run(SELECT + "bin/rollout switch partitioned && bin/rollout release 2 && bin/rollout promote");
+
+        assertThat(user.running(FOLDER, STORES)).isEqualTo("2 x3 partition 1");
+        assertThat(user.render(FOLDER).only(STORES).findValues("ashlar.dev/rollout")).isEmpty();
+        assertThat(user.refused(SELECT + "bin/rollout switch automatic")).contains("at partition 1");
+        user.run(SELECT + "bin/rollout rollback && bin/rollout switch automatic");
+        assertThat(user.running(FOLDER, STORES)).isEqualTo("1.10 x3 partition 1000000");
+    }
+
+    @Test
+    void theRestoreTakesTheRecoveredFileAndLeavesNothingBehind() throws Exception {
+        String before = user.git("rev-parse", "HEAD^{tree}");
+        user.run(SELECT + "bin/rollout recover 2027-01-31T15:05:09+01:00 '' a,b 20Gi && bin/rollout switch stopped");
+        JsonNode job = user.render(FOLDER).only("Job");
+        String file = job.findValue("args").path(5).asText();
+
+        user.run(SELECT + "bin/rollout switch recovery");
+
+        Rendering cluster = user.render(FOLDER);
+        assertThat(cluster.objects()).contains(job);
+        assertThat(job.toString()).contains("--at=2027-01-31T15:05:09+01:00", "--exclude-keyspaces=a,b", "20Gi");
+        assertThat(file).startsWith("/backup/point-in-time-").contains("15:05:09", "a,b");
+        assertThat(cluster.only("Job/restore").findValue("args")).map(JsonNode::asText).containsExactly("restore", file);
+        user.run(SELECT + "bin/rollout switch automatic");
+        assertThat(user.git("rev-parse", "origin/main^{tree}")).isEqualTo(before);
+    }
+
+    @Test
+    void stagingIsASecondFolderWithItsOwnProjectAndKeyspaces() throws Exception {
+        String staging = "gitops/overlays/staging";
+
+        user.run(SELECT + "bin/cluster staging && OVERLAY=" + staging + " bin/keyspace team-a");
+
+        assertThat(user.git("status", "--porcelain")).isEqualTo("?? " + staging + "/");
+        assertThat(user.render(staging).only("Service/team-a").findValuesAsText("namespace")).containsExactly("ashlar-staging");
+        Rendering bootstrap = user.render(staging + "/bootstrap");
+        assertThat(bootstrap.objects()).map(Rendering::id)
+                .containsExactly("Namespace/ashlar-staging", "AppProject/ashlar-staging", "Application/ashlar-staging");
+        assertThat(bootstrap.only("AppProject").findValuesAsText("namespace")).containsExactly("argocd", "ashlar-staging");
+        assertThat(bootstrap.only("Application").findValuesAsText("path")).containsExactly(staging);
+    }
+
+    private Rendering with(List<String> components) throws Exception {
+        String plain = Files.readString(user.file(LIST));
+        user.replace(LIST, "components:", "components: " + components.stream().map(name -> "../../" + name).toList());
+        Rendering rendered = user.render(FOLDER);
+        Files.writeString(user.file(LIST), plain);
+        return rendered;
+    }
+
+    private static List<JsonNode> workloads(Rendering cluster) {
+        return cluster.objects().stream().filter(object -> object.findValue("containers") != null).toList();
+    }
+}
