@@ -4,12 +4,7 @@
 kn get cronjob backup > /dev/null 2>&1 || die "environment $ENVIRONMENT has no backup: run this drill with ENVIRONMENT=partitioned"
 client_up
 plain=$(head_commit)
-if [ -z "${S3_URL:-}" ]; then
-  [ -n "$own_cluster" ] || die "no storage: set S3_URL, S3_KEY_ID and S3_SECRET"
-  s3_up
-fi
-kn create secret generic ashlar-s3 --from-literal=ASHLAR_S3_URL="$S3_URL" --from-literal=AWS_ACCESS_KEY_ID="$S3_KEY_ID" \
-  --from-literal=AWS_SECRET_ACCESS_KEY="$S3_SECRET" --dry-run=client -o yaml | k apply -f - > /dev/null
+s3_secret
 add_component store backup/s3
 add_component store restore/s3
 push "Backups to S3"

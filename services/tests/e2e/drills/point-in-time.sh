@@ -5,21 +5,7 @@
 kn get cronjob backup > /dev/null 2>&1 || die "environment $ENVIRONMENT has no backup: run this drill with ENVIRONMENT=partitioned"
 client_up
 plain=$(head_commit)
-if [ -z "${S3_URL:-}" ]; then
-  [ -n "$own_cluster" ] || die "no storage: set S3_URL, S3_KEY_ID and S3_SECRET"
-  s3_up
-fi
-kn create secret generic ashlar-s3 --from-literal=ASHLAR_S3_URL="$S3_URL" --from-literal=AWS_ACCESS_KEY_ID="$S3_KEY_ID" \
-  --from-literal=AWS_SECRET_ACCESS_KEY="$S3_SECRET" --dry-run=client -o yaml | k apply -f - > /dev/null
-
-archive_field() { http GET "$(service_url)/v1/cluster?live=true" | grep -o '"archive":{[^}]*}' | grep -o "\"$1\":[0-9]*" | cut -d : -f 2; }
-archived_beyond() { # SECONDS since 1970
-  local end
-  end=$(archive_field to_ms) || true
-  [ "${end:-0}" -gt "$1"000 ] || { echo "the archive ends at ${end:-nothing}"; return 1; }
-}
-has_passed() { [ "$(date +%s)" -gt "$1" ]; }
-status_of() { http GET "$(service_url)/v1/kv/$1" | head -1; }
+s3_secret
 
 add_component store backup/s3
 add_component store backup/continuous

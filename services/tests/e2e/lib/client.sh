@@ -43,7 +43,7 @@ client_elsewhere() { # NODE
 }
 
 service_url() { echo "${service_scheme:-http}://store.$namespace.svc.cluster.local:8080"; }
-pod_url() { echo "http://$1.store-headless.$namespace.svc.cluster.local:8080"; }
+pod_url() { echo "${service_scheme:-http}://$1.store-headless.$namespace.svc.cluster.local:8080"; }
 
 # http METHOD URL [BODY]: prints the status, then the body
 http() {
@@ -53,6 +53,7 @@ http() {
 
 put() { local answer; answer=$(http PUT "$1/v1/kv/$2" "$3"); case ${answer%%$'\n'*} in 200 | 201) ;; *) echo "PUT $2: $answer"; return 1 ;; esac; }
 get() { local answer; answer=$(http GET "$1/v1/kv/$2"); case ${answer%%$'\n'*} in 200) echo "${answer#*$'\n'}" ;; *) echo "GET $2: $answer"; return 1 ;; esac; }
+status_of() { http GET "$(service_url)/v1/kv/$1" | head -1; } # KEY
 reads() { local value; value=$(get "$1" "$2") && [ "$value" = "$3" ] || { echo "read '$value', wanted '$3'"; return 1; }; }
 
 # One write after the other succeeds, to so many keys that each shard has some.
@@ -83,6 +84,7 @@ Y
 # are named. A request that fails is tried once more, at the next store, after the second that Retry-After asks for when it was a 503.
 # A line a request in /tmp/NAME.log: KEY STATUS SECONDS [first:STATUS] UNIX-TIME RETRIED; SECONDS is that of both tries.
 # With load_reads=1 each acknowledged key is read at once, with one retry too: a line `KEY ok|failed|wrong` in /tmp/NAME.reads.
+# With load_api=etcd it writes through etcd's JSON gateway. load_pause is the seconds between two writes.
 load_start() { # NAME [URL...]
   local name=$1
   shift
@@ -95,8 +97,15 @@ read_back() {
   value=$(curl -s -K /tmp/curlrc --connect-timeout 1 -m 5 -w ' %{http_code}' "$1/v1/kv/load/$name/$i")
   case $value in "v$i 200") echo ok ;; *' 200' | *' 404') echo wrong ;; *) return 1 ;; esac
 }
-request() { curl -s -K /tmp/curlrc --connect-timeout 1 -m 5 -o /dev/null -X PUT --data-binary "v$i" -w '%{http_code} %{time_total}' "$1/v1/kv/load/$name/$i"; }
+send() { curl -s -K /tmp/curlrc --connect-timeout 1 -m 5 -o /dev/null -w '%{http_code} %{time_total}' "$@"; }
+request() {
+  case $API in
+    etcd) send -d "{\"key\":\"$(printf %s "load/$name/$i" | base64)\",\"value\":\"$(printf %s "v$i" | base64)\"}" "${1%:*}:2379/v3/kv/put" ;;
+    *) send -X PUT --data-binary "v$i" "$1/v1/kv/load/$name/$i" ;;
+  esac
+}
 while [ ! -e /tmp/$name.stop ]; do
+  [ -z "$PAUSE" ] || sleep "$PAUSE"
   i=$((i + 1)) retried=0
   answer=$(request "$1")
   case $answer in
@@ -115,7 +124,7 @@ done
 touch /tmp/$name.done
 Y
   [ $# -gt 0 ] || set -- "$(service_url)"
-  in_client "rm -f /tmp/$name.done; (READS=${load_reads:-0} sh /tmp/load.sh $name $* < /dev/null > /dev/null 2>&1 &)"
+  in_client "rm -f /tmp/$name.done; (API=${load_api:-http} PAUSE=${load_pause:-} READS=${load_reads:-0} sh /tmp/load.sh $name $* < /dev/null > /dev/null 2>&1 &)"
   eventually 120 "load $name runs" in_client "[ \$(wc -l < /tmp/$name.log) -ge 5 ]"
 }
 

@@ -21,15 +21,19 @@ parameter() { # NAME VALUE
   sed -i "s|^  $1: .*|  $1: $2|" "$(deployed)/gitops/parameters/parameters.yaml"
 }
 
+new_repository() { # FOLDER URL
+  git init -q -b main "$1"
+  git -C "$1" config user.name e2e
+  git -C "$1" config user.email e2e@localhost
+  git -C "$1" config commit.gpgSign false
+  git -C "$1" remote add origin "$2"
+  # a repository that was used before goes on from where it is
+  if git -C "$1" fetch -q origin main 2> /dev/null; then git -C "$1" reset -q --soft FETCH_HEAD; fi
+}
+
 # The first sync: what an operator does once.
 deploy_up() {
-  git init -q -b main "$(deployed)"
-  git -C "$(deployed)" config user.name e2e
-  git -C "$(deployed)" config user.email e2e@localhost
-  git -C "$(deployed)" config commit.gpgSign false
-  git -C "$(deployed)" remote add origin "$GIT_PUSH_URL"
-  # a repository that was used before goes on from where it is
-  if git -C "$(deployed)" fetch -q origin main 2> /dev/null; then git -C "$(deployed)" reset -q --soft FETCH_HEAD; fi
+  new_repository "$(deployed)" "$GIT_PUSH_URL"
   cp -r gitops "$(deployed)/"
   parameter registry "$REGISTRY"
   parameter repoURL "$GIT_URL"

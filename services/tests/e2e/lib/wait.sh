@@ -9,8 +9,12 @@ eventually() { # SECONDS TEXT COMMAND...
   done
 }
 
+has_passed() { [ "$(date +%s)" -gt "$1" ]; } # SECONDS since 1970
+
+application_of() { echo "$1"; } # APP: a production overlay has one for all
+
 app_state() { # APP
-  ka get applications.argoproj.io "$1" -o 'jsonpath={.status.sync.status} {.status.health.status} {.status.sync.revision} {.status.operationState.phase}'
+  ka get applications.argoproj.io "$(application_of "$1")" -o 'jsonpath={.status.sync.status} {.status.health.status} {.status.sync.revision} {.status.operationState.phase}'
 }
 
 app_at() { # APP COMMIT
@@ -66,7 +70,7 @@ pods_and_restarts() {
 # The API server's proxy passes no token on.
 cluster_view() {
   if [ -n "${admin_token:-}" ]; then
-    http GET "http://coordinator.$namespace.svc.cluster.local:8080/v1/cluster"
+    http GET "${service_scheme:-http}://coordinator.$namespace.svc.cluster.local:8080/v1/cluster"
   else
     k get --raw "/api/v1/namespaces/$namespace/services/coordinator:http/proxy/v1/cluster"
   fi

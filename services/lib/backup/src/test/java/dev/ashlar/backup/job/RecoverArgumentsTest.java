@@ -31,7 +31,8 @@ class RecoverArgumentsTest {
 
     @Test
     void theJobTakesEmptyOptionsAsAbsent() {
-        assertThat(parse("--job --at=latest --timeline= --exclude-keyspaces= /file").words())
+        assertThat(parse("--job --at=latest --timeline= --exclude-keyspaces= /file")
+                        .words())
                 .containsExactly("--at", "latest", "/file");
     }
 

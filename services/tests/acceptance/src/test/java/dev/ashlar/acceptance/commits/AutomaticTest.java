@@ -80,11 +80,15 @@ class AutomaticTest {
     @Test
     void releaseComparesTheImagesThatRun() throws Exception {
         user.run("bin/rollout switch automatic && bin/rollout release 2.0.0");
-        String command = CLUSTER + "WAIT=1 SET='b|2 b|2 b|0|0|0|0|complete|||' IMAGES='store-0 %s' bin/rollout release 2.0.0";
+        String command =
+                CLUSTER + "WAIT=1 SET='b|2 b|2 b|0|0|0|0|complete|||' IMAGES='store-0 %s' bin/rollout release 2.0.0";
 
-        assertThat(user.refused(command.formatted("r/store:1.0.0 r/store:2.0.0"))).contains("store-0 runs r/store:1.0.0", "'images:'");
-        assertThat(user.refused(command.formatted("r:5000/store@sha256:0 r/store:1.0.0"))).contains("store:1.0.0");
-        assertThat(user.run(command.formatted("r:5000/store@sha256:0 r/store:2.0.0"))).contains("done");
+        assertThat(user.refused(command.formatted("r/store:1.0.0 r/store:2.0.0")))
+                .contains("store-0 runs r/store:1.0.0", "'images:'");
+        assertThat(user.refused(command.formatted("r:5000/store@sha256:0 r/store:1.0.0")))
+                .contains("store:1.0.0");
+        assertThat(user.run(command.formatted("r:5000/store@sha256:0 r/store:2.0.0")))
+                .contains("done");
         assertThat(user.run(command.formatted("mirror/store:2.0.0@sha256:0"))).contains("done");
     }
 

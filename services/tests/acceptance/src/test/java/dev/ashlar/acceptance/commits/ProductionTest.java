@@ -1,13 +1,13 @@
 package dev.ashlar.acceptance.commits;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 
 import static dev.ashlar.acceptance.commits.Rendering.variables;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,7 +32,10 @@ class ProductionTest {
     @Test
     void theGuideInstallsFromAnotherRepositoryInEightCommands() throws Exception {
         String guide = Files.readString(Programs.ROOT.resolve("docs/operations/install.md"));
-        List<String> commands = guide.substring(guide.indexOf("    $ASHLAR/")).lines().takeWhile(line -> !line.isEmpty()).toList();
+        List<String> commands = guide.substring(guide.indexOf("    $ASHLAR/"))
+                .lines()
+                .takeWhile(line -> !line.isEmpty())
+                .toList();
         assertThat(guide).containsSubsequence("make images NATIVE=1", commands.getFirst());
         assertThat(commands).hasSizeLessThanOrEqualTo(8).last().asString().contains("curl");
 
@@ -42,9 +45,13 @@ class ProductionTest {
                 git remote add origin git@git.example:me/mine.git
                 """ + commands.getFirst());
 
-        assertThat(user.file("../mine/ashlar/kustomization.yaml")).content().contains("//gitops/production/base?ref=v1");
+        assertThat(user.file("../mine/ashlar/kustomization.yaml"))
+                .content()
+                .contains("//gitops/production/base?ref=v1");
         Rendering cluster = user.render("../mine/ashlar");
-        assertThat(workloads(cluster)).map(Rendering::id).containsExactlyInAnyOrder(STORES, "StatefulSet/coordinator", "CronJob/backup");
+        assertThat(workloads(cluster))
+                .map(Rendering::id)
+                .containsExactlyInAnyOrder(STORES, "StatefulSet/coordinator", "CronJob/backup");
         assertThat(variables(cluster.only(STORES)))
                 .containsEntry("ASHLAR_AUTH", "on")
                 .containsEntry("ASHLAR_VERSION", "registry.example/you/ashlar/store:" + Programs.VERSION)
@@ -65,15 +72,26 @@ class ProductionTest {
         assertThat(user.run("!" + script + "kv https://r")).contains("REGISTRY");
         assertThat(user.run("!" + script + "kv r tsl")).contains("no component 'tsl'");
         assertThat(user.run("! NAMESPACE=default" + script + "kv r")).contains("Argo CD's own");
-        assertThat(user.run("! REPO_URL=https://me:word@git.example/r" + script + "kv r")).contains("credentials").doesNotContain("word");
+        assertThat(user.run("! REPO_URL=https://me:word@git.example/r" + script + "kv r"))
+                .contains("credentials")
+                .doesNotContain("word");
         assertThat(user.git("status", "--porcelain")).isEmpty();
     }
 
     @Test
     void componentsReachEveryWorkloadInEitherOrderAndNoSidecar() throws Exception {
-        List<String> components = List.of("production/tls", "production/s3", "components/openshift", "components/tls/cert-manager",
-                "components/cluster-domain", "components/storage-class", "components/api-server-port", "production/archiver",
-                "production/monitoring", "production/restore", "production/recover");
+        List<String> components = List.of(
+                "production/tls",
+                "production/s3",
+                "components/openshift",
+                "components/tls/cert-manager",
+                "components/cluster-domain",
+                "components/storage-class",
+                "components/api-server-port",
+                "production/archiver",
+                "production/monitoring",
+                "production/restore",
+                "production/recover");
         user.append(FOLDER + "/parameters.env", """
                 recoverAt=latest
                 recoverId=1
@@ -83,26 +101,42 @@ class ProductionTest {
                 prometheusRelease=mine
                 prometheusNamespace=metrics
                 """);
-        user.replace(FOLDER + "/settings.yaml", "containers:\n", "containers:\n        - {name: proxy, image: proxy}\n");
+        user.replace(
+                FOLDER + "/settings.yaml", "containers:\n", "containers:\n        - {name: proxy, image: proxy}\n");
 
         Rendering forward = with(components);
         Rendering backward = with(components.reversed());
 
         assertThat((Object) forward.only(STORES)).isEqualTo(backward.only(STORES));
-        assertThat(forward.only(STORES).findValue("containers")).map(JsonNode::toString).contains("{\"image\":\"proxy\",\"name\":\"proxy\"}");
+        assertThat(forward.only(STORES).findValue("containers"))
+                .map(JsonNode::toString)
+                .contains("{\"image\":\"proxy\",\"name\":\"proxy\"}");
         assertThat(variables(forward.only(STORES))).containsKeys("ASHLAR_TLS_DIR", "ASHLAR_LOG_RESERVE");
         for (Rendering cluster : List.of(forward, backward)) {
             for (String id : List.of("CronJob/backup", "Job/restore", "Deployment/archiver")) {
                 assertThat(cluster.only(id).toString()).contains("ashlar-tls", "ashlar-s3", "backup-token");
             }
-            assertThat(workloads(cluster)).hasSize(6).allMatch(workload -> workload.findValue("image").asText().endsWith(":1.10"));
-            assertThat(cluster.objects()).flatMap(object -> object.findValuesAsText("namespace")).containsOnly("kv");
-            assertThat(cluster.toString()).doesNotContain("runAsUser", "DoNotSchedule", "cluster.local", "sync-wave", "argoproj.io/hook", "PruneLast", "log-reserve");
+            assertThat(workloads(cluster))
+                    .hasSize(6)
+                    .allMatch(workload -> workload.findValue("image").asText().endsWith(":1.10"));
+            assertThat(cluster.objects())
+                    .flatMap(object -> object.findValuesAsText("namespace"))
+                    .containsOnly("kv");
+            assertThat(cluster.toString())
+                    .doesNotContain(
+                            "runAsUser",
+                            "DoNotSchedule",
+                            "cluster.local",
+                            "sync-wave",
+                            "argoproj.io/hook",
+                            "PruneLast",
+                            "log-reserve");
             assertThat(cluster.only("Certificate/ashlar-tls").findValue("dnsNames"))
                     .map(JsonNode::asText)
                     .contains("*.store-headless.kv.svc.example.org", "coordinator.kv", "*.kv.svc")
                     .noneMatch(name -> name.contains("ashlar"));
-            assertThat(cluster.only("PrometheusRule").findValuesAsText("release")).containsExactly("mine");
+            assertThat(cluster.only("PrometheusRule").findValuesAsText("release"))
+                    .containsExactly("mine");
             assertThat(cluster.only("NetworkPolicy/monitoring").toString()).contains("\"metrics\"");
             assertThat(cluster.only("NetworkPolicy/rollout").toString()).contains("\"port\":8444");
         }
@@ -114,7 +148,9 @@ class ProductionTest {
 
         Rendering cluster = with(List.of("production/archiver", "production/stop", "production/restore"));
 
-        assertThat(workloads(cluster)).map(workload -> workload.at("/spec/replicas").asText()).containsExactly("0", "0");
+        assertThat(workloads(cluster))
+                .map(workload -> workload.at("/spec/replicas").asText())
+                .containsExactly("0", "0");
         assertThat(variables(cluster.only("StatefulSet/coordinator"))).containsEntry("ASHLAR_EXPECT", "5");
         assertThat(cluster.only(STORES).findValue("schedulingGates").toString()).contains("ashlar.dev/stopped");
     }
@@ -129,7 +165,9 @@ class ProductionTest {
 
     @Test
     void commandsEditOnlyTheirOwnValueAlsoInBlockStyle() throws Exception {
-        user.replace(LIST, "{name: ashlar/store, newName: images.example:5000/you/ashlar/store, newTag: '1.10'}",
+        user.replace(
+                LIST,
+                "{name: ashlar/store, newName: images.example:5000/you/ashlar/store, newTag: '1.10'}",
                 "newTag: v1 # ours\n    name: ashlar/store\n    newName: images.example:5000/you/ashlar/store");
         user.push();
 
@@ -149,7 +187,8 @@ class ProductionTest {
         user.run(SELECT + "bin/rollout switch partitioned && bin/rollout release 2 && bin/rollout promote");
 
         assertThat(user.running(FOLDER, STORES)).isEqualTo("2 x3 partition 1");
-        assertThat(user.render(FOLDER).only(STORES).findValues("ashlar.dev/rollout")).isEmpty();
+        assertThat(user.render(FOLDER).only(STORES).findValues("ashlar.dev/rollout"))
+                .isEmpty();
         assertThat(user.refused(SELECT + "bin/rollout switch automatic")).contains("at partition 1");
         user.run(SELECT + "bin/rollout rollback && bin/rollout switch automatic");
         assertThat(user.running(FOLDER, STORES)).isEqualTo("1.10 x3 partition 1000000");
@@ -168,7 +207,9 @@ class ProductionTest {
         assertThat(cluster.objects()).contains(job);
         assertThat(job.toString()).contains("--at=2027-01-31T15:05:09+01:00", "--exclude-keyspaces=a,b", "20Gi");
         assertThat(file).startsWith("/backup/point-in-time-").contains("15:05:09", "a,b");
-        assertThat(cluster.only("Job/restore").findValue("args")).map(JsonNode::asText).containsExactly("restore", file);
+        assertThat(cluster.only("Job/restore").findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("restore", file);
         user.run(SELECT + "bin/rollout switch automatic");
         assertThat(user.git("rev-parse", "origin/main^{tree}")).isEqualTo(before);
     }
@@ -180,23 +221,32 @@ class ProductionTest {
         user.run(SELECT + "bin/cluster staging && OVERLAY=" + staging + " bin/keyspace team-a");
 
         assertThat(user.git("status", "--porcelain")).isEqualTo("?? " + staging + "/");
-        assertThat(user.render(staging).only("Service/team-a").findValuesAsText("namespace")).containsExactly("ashlar-staging");
+        assertThat(user.render(staging).only("Service/team-a").findValuesAsText("namespace"))
+                .containsExactly("ashlar-staging");
         Rendering bootstrap = user.render(staging + "/bootstrap");
-        assertThat(bootstrap.objects()).map(Rendering::id)
+        assertThat(bootstrap.objects())
+                .map(Rendering::id)
                 .containsExactly("Namespace/ashlar-staging", "AppProject/ashlar-staging", "Application/ashlar-staging");
-        assertThat(bootstrap.only("AppProject").findValuesAsText("namespace")).containsExactly("argocd", "ashlar-staging");
+        assertThat(bootstrap.only("AppProject").findValuesAsText("namespace"))
+                .containsExactly("argocd", "ashlar-staging");
         assertThat(bootstrap.only("Application").findValuesAsText("path")).containsExactly(staging);
     }
 
     private Rendering with(List<String> components) throws Exception {
         String plain = Files.readString(user.file(LIST));
-        user.replace(LIST, "components:", "components: " + components.stream().map(name -> "../../" + name).toList());
+        user.replace(
+                LIST,
+                "components:",
+                "components: "
+                        + components.stream().map(name -> "../../" + name).toList());
         Rendering rendered = user.render(FOLDER);
         Files.writeString(user.file(LIST), plain);
         return rendered;
     }
 
     private static List<JsonNode> workloads(Rendering cluster) {
-        return cluster.objects().stream().filter(object -> object.findValue("containers") != null).toList();
+        return cluster.objects().stream()
+                .filter(object -> object.findValue("containers") != null)
+                .toList();
     }
 }

@@ -22,7 +22,8 @@ public final class Programs {
     public static final String VERSION = version();
 
     /** Variables of the scripts that the shell or a calling make may have set. */
-    private static final List<String> INHERITED = List.of("ENVIRONMENT", "SERVICE", "CLUSTER", "OVERLAY", "NAMESPACE", "BRANCH");
+    private static final List<String> INHERITED =
+            List.of("ENVIRONMENT", "SERVICE", "CLUSTER", "OVERLAY", "NAMESPACE", "BRANCH");
 
     /** The exit code of a program, and both of its outputs. */
     public record Ended(int code, String text) {}

@@ -54,7 +54,10 @@ class ChartTest {
     void automaticRolloutEqualsItsEnvironment() throws Exception {
         Files.writeString(
                 directory.resolve("gitops/parameters/parameters.yaml"), "  apiServerPort: \"8444\"\n", APPEND);
-        replace(directory.resolve("gitops/environments/automatic/store/automatic.yaml"), "# ashlar.dev/", "ashlar.dev/");
+        replace(
+                directory.resolve("gitops/environments/automatic/store/automatic.yaml"),
+                "# ashlar.dev/",
+                "ashlar.dev/");
 
         assertSame(
                 helm("{rollout: {automatic: true, diskSize: 10Gi}, apiServerPort: 8444}"),

@@ -225,7 +225,8 @@ class OverlaysTest {
         List<String> named = new ArrayList<>(OF_STORES);
         named.addAll(OF_COORDINATORS);
         // Environments and overlays/current name the first five; the others add nothing.
-        named.addAll(List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open", "main-container"));
+        named.addAll(
+                List.of("auth", "auth/prepare", "backup", "restore", "zone-spread", "gate", "open", "main-container"));
 
         try (Stream<Path> files = Files.walk(components)) {
             assertThat(files.filter(file -> file.endsWith("kustomization.yaml"))

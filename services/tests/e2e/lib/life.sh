@@ -1,0 +1,82 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
+# The drills life-* are the stages of one installation's life. Each also runs alone, after first-sync.
+
+good_tag='' # the tag that runs while git has a rejected one
+
+in_production() { [ "$ENVIRONMENT" = production ] || { not_run "it needs ENVIRONMENT=production"; return 1; }; }
+
+# Starts a client of each API.
+writers_start() {
+  local load_api load_pause=0.3
+  for load_api in http etcd; do load_start "$drill-$load_api"; done
+}
+
+writers_clean() {
+  load_clean "$drill-http"
+  load_clean "$drill-etcd"
+}
+
+# For stages in which a bad canary refuses the requests that reach it.
+writers_lose_nothing() {
+  local api
+  for api in http etcd; do
+    load_stop "$drill-$api"
+    no_write_lost
+  done
+}
+
+stage_begin() {
+  writers_start
+  withdraw_bad_tag
+}
+
+all_stages_are_there() {
+  local name
+  for name in $(cut -d ' ' -f 1 "$work/loads" | xargs); do
+    load_verify "$name"
+    no_write_lost
+  done
+}
+
+store_names() { seq -f 'store-%g' 0 $(($(set_field '{.spec.replicas}') - 1)); }
+store_uids() { kn get pods -l app.kubernetes.io/name=store -o 'jsonpath={.items[*].metadata.uid}'; }
+stores_serve() { on_version "$(store_names | sed 's/store-//')" "$1" || die "not all stores serve with $1"; } # TAG
+
+health_is() { # HEALTH: at the newest commit
+  local state
+  state=$(app_state store)
+  [[ $state == "Synced $1 $(head_commit) "* ]] || { echo "$state"; return 1; }
+}
+
+claims_have_grown() {
+  local pod size wanted
+  wanted=$(sed -n 's|.*disk-size: \([^ ]*\).*|\1|p' "$(overlay_file settings.yaml)")
+  for pod in $(store_names); do
+    size=$(kn get pvc "data-$pod" -o 'jsonpath={.status.capacity.storage}')
+    [ "$size" = "$wanted" ] || { echo "the claim of $pod has $size, and not $wanted"; return 1; }
+  done
+}
+
+# As soon as Argo CD shows Healthy, the cluster must be what git says.
+becomes_healthy() {
+  wait_app store 600
+  stores_serve "$(current_version store)"
+  claims_have_grown || die "Argo CD shows Healthy before the claims have grown"
+}
+
+# Leaves the rejected tag in git.
+push_bad_tag() {
+  local others
+  good_tag=$(current_version store) others=$(old_pods)
+  push_version ASHLAR_VALUE_BYTES_MAX=1
+  is_taken_back "$good_tag" "$others" .
+  eventually 120 "Argo CD shows the rejection" health_is Degraded
+}
+
+withdraw_bad_tag() {
+  [ -n "$good_tag" ] || return 0
+  set_version store "$good_tag"
+  push "Back to $good_tag"
+  good_tag=''
+  becomes_healthy
+}

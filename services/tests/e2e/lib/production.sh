@@ -1,0 +1,58 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
+# ENVIRONMENT=production: the installation of docs/operations/install.md, in a repository of its own and in another
+# namespace, with TLS, S3 and the archiver. These functions replace those that know the files of the environments.
+# On a cluster of your own, BASE_URL and BASE_REF name Ashlar's repository, and Argo CD needs the health check.
+
+namespace=kv service_scheme=https
+
+overlay_file() { echo "$(deployed)/$namespace/$1"; }
+edit() { # FILE SED-SCRIPT: of the overlay, not yet committed
+  sed -i "$2" "$(overlay_file "$1")"
+}
+component_on() { edit kustomization.yaml "s|# \(- .*/production/$1?\)|\1|"; }
+component_off() { edit kustomization.yaml "s|^  \(- .*/production/$1?\)|  # \1|"; }
+
+set_version() { edit kustomization.yaml "\|name: ashlar/$1,|s|newTag: '.*'|newTag: '$2'|"; }
+current_version() { sed -n "s|.*name: ashlar/$1,.*newTag: '\(.*\)'.*|\1|p" "$(overlay_file kustomization.yaml)"; }
+rollout_setting() { edit settings.yaml "/rollout-$1:/d; s|^  annotations:|&\n    ashlar.dev/rollout-$1: '$2'|"; }
+rollout() { (cd "$(deployed)" && ENVIRONMENT='' OVERLAY=$namespace "$repository/bin/rollout" "$@") 2>&1; }
+application_of() { echo "$namespace"; }
+
+# Publishes the manifests of this checkout as the remote base.
+publish_base() {
+  local url source=$work/base
+  "$TEST_TOOLS/argocd/argocd" repo-create ashlar > /dev/null
+  url=$("$TEST_TOOLS/argocd/argocd" repo-url ashlar)
+  BASE_URL=http://git.test/ashlar.git BASE_REF=v$built_version
+  new_repository "$source" "$url"
+  cp -r gitops "$source/"
+  git -C "$source" add -A
+  git -C "$source" commit -q -m "Ashlar $built_version"
+  git -C "$source" push -q --force origin HEAD:main "HEAD:refs/tags/$BASE_REF"
+  # Only Argo CD knows the host git.test, and kubectl reads the base too.
+  export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=url.$url.insteadOf GIT_CONFIG_VALUE_0=$BASE_URL
+}
+
+deploy_up() {
+  local -x NAMESPACE=$namespace
+  [ -z "$own_argocd" ] || publish_base
+  [ -z "$own_cluster" ] || k label nodes --all topology.kubernetes.io/zone- > /dev/null
+  new_repository "$(deployed)" "$GIT_PUSH_URL"
+  (cd "$(deployed)" && REPO_URL=$GIT_URL BASE_URL=${BASE_URL:-} BASE_REF=${BASE_REF:-} TAG=$built_version \
+    "$repository/gitops/production/make-overlay" "$namespace" "$REGISTRY" tls s3 archiver)
+  edit kustomization.yaml 's|^configMapGenerator:|&\n  - {name: settings, literals: [ASHLAR_ELECTION_MS=1500]}|'
+  edit settings.yaml 's|env: \[\].*|envFrom: [{configMapRef: {name: settings}}]|'
+  prepare_automatic
+  push "Install Ashlar"
+  deploy_began=$(now_ms)
+  k apply --server-side -k "$(overlay_file bootstrap)" > /dev/null
+  gitops/components/auth/make-tokens "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
+  gitops/components/tls/make-certificates "$work/tls" 2> /dev/null | sh > /dev/null
+  s3_secret
+  admin_token=$(sed -n 's/^admin: //p' "$work/tokens")
+  client_up
+  feed_client 'cat > /tmp/ca.crt' < "$work/tls/ca.crt"
+  printf '%s\n' "header = \"Authorization: Bearer $admin_token\"" 'cacert = /tmp/ca.crt' | feed_client 'cat > /tmp/curlrc'
+  eventually 600 "the stores are ready" kn rollout status statefulset/store --timeout=60s
+  in_client "curl -fsS -K /tmp/curlrc --retry 5 --retry-connrefused $(service_url)/v1/kv" > /dev/null || die "the first read fails"
+}
