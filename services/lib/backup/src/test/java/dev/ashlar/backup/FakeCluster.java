@@ -48,6 +48,9 @@ public final class FakeCluster implements AutoCloseable {
     /** Number of checks of a keyspace that are still refused as before the cluster is finalized. */
     public final AtomicInteger notFinalized = new AtomicInteger();
 
+    /** Number of views that still have no shards, as before the store is registered. */
+    public final AtomicInteger unregistered = new AtomicInteger();
+
     /** Keys that get 503 in the next batch. */
     public final Set<String> unavailableOnce = ConcurrentHashMap.newKeySet();
 
@@ -141,7 +144,10 @@ public final class FakeCluster implements AutoCloseable {
                 new Response(
                         200,
                         JsonValue.line(Map.of(
-                                "shards", Collections.nCopies(shards, Map.of("data", Map.of("format", format))))));
+                                "shards",
+                                Collections.nCopies(
+                                        unregistered.getAndDecrement() > 0 ? 0 : shards,
+                                        Map.of("data", Map.of("format", format))))));
             case "/v1/keyspaces" -> new Response(200, "{\"keyspaces\":[]}");
             case "/v1/batch" -> batch(sent);
             case "/v1/revision" -> written("revision");

@@ -50,7 +50,7 @@ final class KeyspaceWriter {
     }
 
     /** The cluster's number of keys; empty if the stores cannot count. Fails if keys are missing. */
-    OptionalLong count(String resumeCommand, Progress progress) throws InterruptedException {
+    OptionalLong count(Request request, Progress progress) throws IOException, InterruptedException {
         Optional<KeyspaceRows.Count> counted =
                 keyspace.count(done -> progress.show("checking", done, Math.max(keys, lastingKeys)));
         if (counted.isEmpty()) {
@@ -59,8 +59,13 @@ final class KeyspaceWriter {
         KeyspaceRows.Count count = counted.get();
         long missing = Math.max(keys - count.keys(), lastingKeys - (count.keys() - count.expiring()));
         if (missing > 0) {
-            throw new RefusedException("the keyspace " + keyspace.name() + " lacks " + missing
-                    + " of the keys that were sent, so it stays closed. Send them again with " + resumeCommand + ".");
+            String what = "the keyspace " + keyspace.name() + " lacks " + missing
+                    + " of the keys that were sent, so it stays closed. ";
+            if (request.isJob()) {
+                // The command line would leave the Job's mark, with which later backups count as partly restored.
+                throw new IOException(what + "The Job's next attempt sends them again.");
+            }
+            throw new RefusedException(what + "Send them again with " + request.resumeCommand() + ".");
         }
         return OptionalLong.of(count.keys());
     }

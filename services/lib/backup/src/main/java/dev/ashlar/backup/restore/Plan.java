@@ -1,13 +1,18 @@
 package dev.ashlar.backup.restore;
 
 import java.util.List;
+import java.util.Optional;
 
 /** What a restore will do, or why it does nothing. */
 public sealed interface Plan {
     record Refusal(String why) implements Plan {}
 
-    /** A refusal that may pass. A compaction ends by itself, while other causes may need an operator. */
-    record Wait(String why, boolean isForCompaction) implements Plan {}
+    /**
+     * A refusal that may pass.
+     *
+     * @param briefCause a cause that ends by itself; empty if it may need an operator
+     */
+    record Wait(String why, Optional<String> briefCause) implements Plan {}
 
     /**
      * @param notes what the user should know about a restore that succeeds

@@ -36,7 +36,8 @@ final class Planner {
 
     static Plan plan(Contents backup, Request request, Target target) {
         if (target.shards() == 0) {
-            return new Plan.Wait("the cluster has no shards yet; nothing was changed", false);
+            return new Plan.Wait(
+                    "the cluster has no shards yet; nothing was changed", Optional.of("the cluster is forming"));
         }
         Planner planner = new Planner(backup, request, target);
         return request.keyspace(backup, target.shards())
@@ -53,12 +54,23 @@ final class Planner {
         boolean isRunning = request.resumes()
                 && !isInterrupted
                 && (target.lastingKey().isPresent() || names.stream().anyMatch(this::hasData));
-        return otherRestore(names, isInterrupted)
+        return migration()
+                .or(() -> otherRestore(names, isInterrupted))
                 .or(this::wrongShards)
                 .or(() -> request.resumes() ? Optional.empty() : notEmpty(names))
                 .or(() -> backup.keyspaces().isEmpty() ? Optional.empty() : notReady(names))
                 .or(() -> isRunning ? noRoom(DEFAULT) : Optional.empty())
                 .orElseGet(() -> clusterSteps(names, isInterrupted, isRunning));
+    }
+
+    /** A migration closes {@code /v1/kv} too, and must not be taken for an interrupted restore. */
+    private Optional<Plan> migration() {
+        return target.isClosed()
+                        && is(DEFAULT, State.IN_USE)
+                        && keyspace(DEFAULT).listed().state().equals("migrating")
+                ? refuse("the keyspace default is being migrated from etcd" + UNCHANGED
+                        + "Finish the migration, or restore into a new cluster.")
+                : Optional.empty();
     }
 
     /** With {@code --resume} the operator may mean any unfinished restore, also one of a keyspace that the backup lacks. */
@@ -141,9 +153,7 @@ final class Planner {
         }
         if (!isRunning) {
             steps.add(new Step.RaiseRevisions(isInterrupted));
-            if (request.isJob() && !request.resumes()) {
-                steps.add(new Step.MarkBegun());
-            }
+            markBegun();
             steps.add(new Step.CloseKeys());
         } else if (!target.clusterId().equals(backup.header().clusterId()) && !is(DEFAULT, State.FINISHED)) {
             notes.add("the cluster is in use, so it keeps its revisions. Unless an earlier restore has raised them,"
@@ -283,9 +293,11 @@ final class Planner {
             return new Plan.Refusal("the keyspace " + name + " is not empty: it has other data" + UNCHANGED
                     + alternatives(source, name));
         }
-        if (target.demand()
-                .filter(demand -> demand.isExact() && demand.bytes() > 0)
-                .isPresent()) {
+        // A Job has yet to write its last mark, whatever clients have deleted since.
+        if (!request.isJob()
+                && target.demand()
+                        .filter(demand -> demand.isExact() && demand.bytes() > 0)
+                        .isPresent()) {
             return new Plan.Refusal(
                     hadFinished(name) + ", and keys were deleted since" + UNCHANGED + bringBack(source, name) + ".");
         }
@@ -296,6 +308,7 @@ final class Planner {
 
     private Plan write(String source, String name, String restoreId) {
         close(name, restoreId, false);
+        markBegun();
         steps.add(new Step.WriteKeyspace(source, name));
         countAndOpen();
         return steps();
@@ -338,6 +351,12 @@ final class Planner {
         steps.add(new Step.Close(name, keyspace(name).listed().number(), restoreId, endsLeases));
     }
 
+    private void markBegun() {
+        if (request.isJob() && !request.resumes()) {
+            steps.add(new Step.MarkBegun());
+        }
+    }
+
     /** A store makes no backup while {@code default} is being restored, so {@code default} opens last. */
     private void countAndOpen() {
         closed.forEach(name -> steps.add(new Step.Count(name)));
@@ -374,14 +393,17 @@ final class Planner {
                 + "Deleted values count until a compaction. Discard the keyspace's history with "
                 + commands.of("keyspace", "compact", name) + ", or raise the quota with "
                 + commands.of("keyspace", "create", name, "--quota", quotaMib + "MiB") + ". Then repeat the restore.";
-        return Optional.of(listed.isCleaning() ? new Plan.Wait(why, true) : new Plan.Refusal(why));
+        return Optional.of(
+                listed.isCleaning()
+                        ? new Plan.Wait(why, Optional.of("a compaction is freeing space"))
+                        : new Plan.Refusal(why));
     }
 
     private Optional<Plan> notReady(List<String> names) {
         return names.stream()
                 .filter(name -> is(name, State.NOT_READY))
                 .findFirst()
-                .map(name -> new Plan.Wait(notAccepted(name), false));
+                .map(name -> new Plan.Wait(notAccepted(name), Optional.empty()));
     }
 
     private Plan unfinished(String name) {

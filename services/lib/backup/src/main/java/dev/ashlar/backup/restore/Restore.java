@@ -103,15 +103,14 @@ public final class Restore {
 
     /** A Job also waits for a new cluster, which accepts keyspaces once it has finalized itself. */
     private void pause(Plan.Wait wait, boolean isFirst, boolean isLate) throws IOException, InterruptedException {
-        if (!request.isJob() && (isLate || !wait.isForCompaction())) {
+        if (!request.isJob() && (isLate || wait.briefCause().isEmpty())) {
             throw new RefusedException(wait.why());
         }
         if (isLate) {
             throw new IOException(wait.why());
         }
         if (isFirst) {
-            tally.notes.accept(
-                    "waiting, since " + (wait.isForCompaction() ? "a compaction is freeing space" : wait.why()));
+            tally.notes.accept("waiting, since " + wait.briefCause().orElse(wait.why()));
         }
         TimeUnit.SECONDS.sleep(1);
     }
@@ -250,9 +249,9 @@ public final class Restore {
         }
     }
 
-    private void count(String name, Progress progress) throws InterruptedException {
+    private void count(String name, Progress progress) throws IOException, InterruptedException {
         KeyspaceWriter keyspace = closed.get(name);
-        OptionalLong counted = keyspace.count(request.resumeCommand(), progress);
+        OptionalLong counted = keyspace.count(request, progress);
         tally.isVerified &= counted.isPresent();
         // Keys that only /v1/kv has written are in the other figures, although default has them too.
         long savedMax = hasWrittenKv && name.equals(Contents.DEFAULT) ? backup.keysOfDefault() : Long.MAX_VALUE;

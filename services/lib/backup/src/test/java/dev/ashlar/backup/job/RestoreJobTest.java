@@ -290,6 +290,20 @@ class RestoreJobTest {
         assertThat(keys).containsEntry("a", "partial");
     }
 
+    @Test
+    void theNextAttemptSendsTheKeysThatAKeyspaceLacks() throws IOException {
+        Path file = Files.write(
+                directory.resolve("team.backup"),
+                Samples.backup(BackupItem.keyspace("team", 0, 0), Samples.keyRow("a", "1", 0), Samples.revisionRow(2)));
+        store.droppedRows.set(1);
+
+        assertThat(run(file)).isEqualTo(1);
+        assertThat(store.isClosed).isTrue();
+
+        assertThat(run(file)).isZero();
+        assertThat(keys.get(Contents.RESTORE_MARK)).startsWith("done");
+    }
+
     private int run(Path path) {
         return run(path, "20");
     }

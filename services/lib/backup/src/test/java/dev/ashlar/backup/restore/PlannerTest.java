@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The plans for a backup with the keyspaces {@code default} and {@code a}. A cluster is new, except for what its cell
  * says. {@code a=@all} is an unfinished restore of the whole backup, {@code a=@a} one of that keyspace, and {@code a=@x} one
  * of another backup. In a plan, {@code +a} sets the limits, {@code [a} closes, {@code [a!} also ends the leases, {@code #a}
- * counts and {@code a]} opens. {@code d} is {@code default}.
+ * counts and {@code a]} opens. {@code d} is {@code default}. A Job selects one keyspace by its snapshot.
  */
 class PlannerTest {
     private final Contents backup;
@@ -75,6 +75,9 @@ class PlannerTest {
         only=a as=b resume | b=@a                         | [b a>b #b b]
         only=b resume      | b=@a                         | [b a>b #b b]
         only=a resume      | a=FINISHED needs=0           | ''
+        job only=a         | keys                         | +a [a mark a>a #a a]
+        job only=a resume  | keys a=@a                    | [a a>a #a a]
+        job only=a resume  | keys a=FINISHED needs=1      | ''
         only=a prefix      | a=IN_USE needs=40            | prefix
         only=a prefix      | a=IN_USE needs=41 old        | prefix
         """)
@@ -103,6 +106,8 @@ class PlannerTest {
         resume        | closed d=@d                | Refusal | `ashlar restore F --only-keyspace default --resume`
         resume        | closed d=@x                | Refusal | another backup
         resume        | keys d=IN_USE needs=41     | Refusal | `ashlar keyspace compact default`
+        -             | closed d=IN_USE migrating  | Refusal | is being migrated
+        resume        | closed d=IN_USE migrating  | Refusal | is being migrated
         only=d        | d=IN_USE leases            | Refusal | does not accept
         only=d resume | closed d=@all              | Refusal | `ashlar restore F --resume`
         only=a resume | d=@all a=@all              | Refusal | `ashlar restore F --resume`
@@ -165,7 +170,13 @@ class PlannerTest {
     /** Each keyspace uses 60 bytes of a quota of 100. */
     private Target target(Map<String, String> facts) {
         var listed = new Target.Listed(
-                OptionalInt.of(1), "", facts.containsKey("unused") ? 1 : 9, 60, 100, 0, facts.containsKey("cleaning"));
+                OptionalInt.of(1),
+                facts.containsKey("migrating") ? "migrating" : "",
+                facts.containsKey("unused") ? 1 : 9,
+                60,
+                100,
+                0,
+                facts.containsKey("cleaning"));
         Map<String, Target.Keyspace> keyspaces = new LinkedHashMap<>();
         for (String name : List.of("default", "a", "b")) {
             String state = facts.get(name);

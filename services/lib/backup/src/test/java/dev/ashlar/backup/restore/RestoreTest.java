@@ -450,6 +450,13 @@ class RestoreTest {
     }
 
     @Test
+    void aClusterThatIsStillFormingIsAwaited() throws Exception {
+        cluster.unregistered.set(1);
+
+        assertThat(restore(backup(item("a", "1")), PLAIN).created()).isEqualTo(1);
+    }
+
+    @Test
     void olderStoresLeaveTheFiguresUnverified() throws Exception {
         cluster.counts = false;
 
