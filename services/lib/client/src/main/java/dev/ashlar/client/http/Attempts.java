@@ -104,7 +104,7 @@ final class Attempts {
             }
             URI endpoint = round.removeFirst();
             long leftMs = leftMs();
-            long limitMs = round.isEmpty() ? leftMs : Math.min(leftMs, Math.max(TRY_MS_MIN, leftMs / 3));
+            long limitMs = round.isEmpty() ? leftMs : shareMs(leftMs);
             Optional<String> token = connection.bearer();
             try {
                 Answer answer =
@@ -141,6 +141,11 @@ final class Attempts {
             }
         }
         return Optional.empty();
+    }
+
+    /** The time limit for a server that is not the last of its round. */
+    static long shareMs(long leftMs) {
+        return Math.min(leftMs, Math.max(TRY_MS_MIN, leftMs / 3));
     }
 
     private Answer checked(Answer answer) {

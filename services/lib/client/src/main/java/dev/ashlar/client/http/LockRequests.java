@@ -23,12 +23,12 @@ public record LockRequests(String name, String owner, String ttl) {
 
     /**
      * Waits for the lock, and returns the last response. Each request waits for only a slice of the time, so that a
-     * frozen store can be told from one that waits.
+     * frozen store can be told from one that waits. The slice also fits the shorter attempt that follows a frozen store.
      *
      * @param timeout of one call
      */
     public <E extends Exception> Answer await(Duration wait, Duration timeout, Exchange<E> exchange) throws E {
-        long sliceMs = Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 4));
+        long sliceMs = Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 6));
         long startNanos = System.nanoTime();
         while (true) {
             long leftMs =
