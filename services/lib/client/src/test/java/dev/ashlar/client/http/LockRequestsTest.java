@@ -22,7 +22,8 @@ class LockRequestsTest {
 
         new LockRequests("l", "me", "30s").await(Duration.ofHours(1), Duration.ofMillis(timeoutMs), call -> {
             waits.add(JsonValue.parse(call.body().orElseThrow()).path("wait").asText());
-            return new Answer(URI.create("http://store"), 200, HttpHeaders.of(Map.of(), (name, value) -> true), new byte[0]);
+            return new Answer(
+                    URI.create("http://store"), 200, HttpHeaders.of(Map.of(), (name, value) -> true), new byte[0]);
         });
 
         long secondAttemptMs = Attempts.shareMs(timeoutMs - Attempts.shareMs(timeoutMs));

@@ -65,7 +65,8 @@ class CoordinatorDisksGoneTest {
                     "a new cluster",
                     () -> !clusterId(cluster).isEmpty() && !clusterId(cluster).equals(clusterId));
             write(cluster, others, 200);
-            refused.terminate();
+            // Another cluster's coordinators permit no stop.
+            refused.terminateNow();
             refused.start();
             assertThat(refused.awaitExit(120)).isEqualTo(REFUSED);
             assertThat(refused.logContains("Keep this data"))
