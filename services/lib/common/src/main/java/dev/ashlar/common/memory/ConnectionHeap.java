@@ -12,12 +12,13 @@ import java.util.concurrent.atomic.LongAdder;
  *   <li>Connections have a share of their own, which full pools do not reduce. Beyond it they borrow up to two thirds of each
  *       pool of bytes, while that pool has the room.
  *   <li>New connections are refused first, then the growth of large ones. So the clients that are connected go on.
+ *   <li>Peers and probes may exceed the limit a little, so clients cannot shut them out.
  * </ol>
  *
  * <p>Thread-safe, and lock-free unless the loan changes.
  */
 public final class ConnectionHeap {
-    /** A large connection leaves this part of the own share free, and a new one twice as much. */
+    /** A large connection leaves this part of the own share free, and a new one twice as much. Peers may overdraw it. */
     private static final int HEADROOM_DIVISOR = 24;
 
     private final long ownBytes;
@@ -45,6 +46,11 @@ public final class ConnectionHeap {
         /** Adds memory that stays as long as the connection, if there is room for a new connection. */
         public boolean tryAdmit(long more) {
             return tryAdd(more, 2 * headroomBytes);
+        }
+
+        /** Adds memory of a peer or a probe. This has a limit too, since any client can claim to be one. */
+        public boolean tryOverdraw(long more) {
+            return tryAdd(more, -headroomBytes);
         }
 
         /** Adds memory if there is room. A negative amount always succeeds. */

@@ -14,6 +14,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AsciiString;
 import io.netty.util.ReferenceCountUtil;
 
 import dev.ashlar.common.memory.ConnectionHeap;
@@ -35,6 +36,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private static final int USUAL_HEAD_BYTES = 3 << 10;
     private static final int CERTIFICATE_BYTES = 6 << 10;
     private static final int HEADER_BYTES = 160;
+    private static final AsciiString FORWARDED = AsciiString.cached("Ashlar-Forwarded");
 
     private final Channel channel;
     private final ConnectionHeap.Charge charge;
@@ -48,6 +50,8 @@ final class ConnectionCost extends ChannelDuplexHandler {
     private boolean isInOverflow;
     private boolean isInRequest;
     private boolean isRefused;
+    /** Whether the last request seemed to come from a peer or a probe. An overflow pool assumes so until the first one. */
+    private boolean mayBePeer;
 
     ConnectionCost(Channel channel, ConnectionHeap heap) {
         this.channel = channel;
@@ -66,6 +70,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
     /** Counts a new connection of an overflow pool, whose size is the bound. */
     void admitToOverflow() {
         isInOverflow = true;
+        mayBePeer = true;
         charge.add(SOCKET_BYTES);
     }
 
@@ -125,15 +130,16 @@ final class ConnectionCost extends ChannelDuplexHandler {
     }
 
     private void count(HttpRequest request) {
-        int largest = Math.max(headBytes, sizeOf(request));
-        if (!charge.tryAdmit(largest - headBytes)) {
+        boolean isInternal =
+                request.uri().startsWith("/internal/") || request.uri().startsWith("/q/");
+        mayBePeer = isInternal || request.headers().contains(FORWARDED);
+        int more = Math.max(0, sizeOf(request) - headBytes);
+        if (!(mayBePeer ? charge.tryOverdraw(more) : charge.tryAdmit(more))) {
             refuse();
         }
-        headBytes = largest;
-        // Peers and probes are few, and must get through.
-        if (!isInRequest
-                && !request.uri().startsWith("/internal/")
-                && !request.uri().startsWith("/q/")) {
+        headBytes += more;
+        // Internal requests and probes are few, and must get through.
+        if (!isInRequest && !isInternal) {
             isInRequest = true;
             grow(REQUEST_BYTES);
         }
@@ -161,7 +167,7 @@ final class ConnectionCost extends ChannelDuplexHandler {
     }
 
     private void grow(int bytes) {
-        if (!charge.tryAdd(bytes)) {
+        if (!(mayBePeer ? charge.tryOverdraw(bytes) : charge.tryAdd(bytes))) {
             refuse();
         }
     }

@@ -68,6 +68,49 @@ class ConnectionCostTest {
     }
 
     @Test
+    void withoutRoomAForwardedRequestWithALongKeyPasses() {
+        exhaust();
+
+        receive("GET /v1/kv/" + "%20".repeat(1_000) + " HTTP/1.1\r\nAshlar-Forwarded: 1\r\n\r\n");
+
+        assertThat(channel.isOpen()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/v1/kv/a, false", "/internal/v1/etcd/put, true"})
+    void withoutRoomOnlyAPeerMaySendInParts(String path, boolean passes) {
+        receive("GET " + path + " HTTP/1.1\r\n\r\n");
+        respond();
+        exhaust();
+
+        receive("GET " + path);
+
+        assertThat(channel.isOpen()).isEqualTo(passes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/v1/kv/a, false", "/q/health/live, true"})
+    void aConnectionOfTheOverflowStaysUntilItProvesToBeAClient(String path, boolean passes) {
+        exhaust();
+        cost.admitToOverflow();
+
+        receive("GET " + path);
+        assertThat(channel.isOpen()).isTrue();
+
+        receive(" HTTP/1.1\r\n\r\n");
+        assertThat(channel.isOpen()).isEqualTo(passes);
+    }
+
+    @Test
+    void theMemoryOfAllegedPeersHasALimit() {
+        heap.newCharge().add(heap.maxBytes() + heap.maxBytes() / 20);
+
+        receive("GET /v1/watch HTTP/1.1\r\nAshlar-Forwarded: 1\r\n\r\n");
+
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
     void withoutRoomOnlyAConnectionOfTheOverflowBeginsAHandshake() throws NoSuchAlgorithmException {
         SslHandler tls = new SslHandler(SSLContext.getDefault().createSSLEngine());
         heap.newCharge().add(heap.maxBytes());
@@ -79,9 +122,19 @@ class ConnectionCostTest {
         assertThat(cost.startTls(tls)).isFalse();
     }
 
+    /** Takes all the room that clients can get. */
+    private void exhaust() {
+        for (long bytes = Budget.SMALL_BYTES; bytes > 0; ) {
+            if (!heap.newCharge().tryAdd(bytes)) {
+                bytes /= 2;
+            }
+        }
+    }
+
     private void receive(String text) {
         channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII));
         cost.countInput();
+        channel.runPendingTasks();
     }
 
     private void respond() {
