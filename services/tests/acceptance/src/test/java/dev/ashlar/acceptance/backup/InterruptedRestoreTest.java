@@ -161,6 +161,7 @@ class InterruptedRestoreTest {
 
     private Ran resume(Scenario scenario, Ran failed) {
         return ProxiedCluster.advice(failed.output()).stream()
+                .filter(command -> command.endsWith("--resume"))
                 .findFirst()
                 .map(store::ashlar)
                 .orElseGet(() -> run(scenario, scenario == Scenario.DELETION ? "" : " --resume"));
