@@ -1,6 +1,7 @@
 """Holds docs/openapi against a cluster of three stores and three coordinators that asks for tokens.
 
-1. The store's document, through a store that leads some shards and not all.
+1. The store's document, through a store that leads some shards and not all. Before that, the clients that were generated
+   from the document (clients/) make their calls there.
 2. The coordinator's, through one that does not lead: what reads.
 3. Orders for stores that do not exist, then for one that does: it is drained, taken back, refused to be taken away, and
    gets shards to lead. They come last; after them it is taken back, and the cluster must be whole again. `finalize` was
@@ -147,7 +148,7 @@ def schemathesis(document, url, cluster, options, selection, orders_to=""):
     ]
     environment = dict(os.environ, PYTHONPATH=str(HERE), SCHEMATHESIS_HOOKS="hooks", PYTHONDONTWRITEBYTECODE="1",
                        CONTRACT_TOKEN=cluster.token, CONTRACT_COUNTS=str(counts), CONTRACT_ORDERS_TO=orders_to,
-                       CONTRACT_CLUSTER=cluster.id, CONTRACT_SHARDS=str(SHARDS))
+                       CONTRACT_URL=url, CONTRACT_CLUSTER=cluster.id, CONTRACT_SHARDS=str(SHARDS))
     run = subprocess.run([str(word) for word in command], env=environment, cwd=WORK, stdout=subprocess.PIPE,
                          stderr=subprocess.STDOUT, text=True)
     run.stdout = run.stdout.replace(cluster.token, "TOKEN")
@@ -191,6 +192,22 @@ def control(url, cluster, options):
     return good
 
 
+def generated_clients_work(url, cluster):
+    """Runs the programs that clients/build has built."""
+    built = WORK / "clients"
+    environment = dict(os.environ, ASHLAR_ENDPOINT=url, ASHLAR_TOKEN=cluster.token, ASHLAR_KEYSPACE=hooks.KEYSPACE)
+    good = True
+    for language, command in {
+        "Python": [built / "venv/bin/python", built / "python/calls.py"],
+        "Go": [built / "go/calls/calls"],
+        "TypeScript": ["node", built / "typescript-fetch/calls.js"],
+    }.items():
+        works = subprocess.run(command, env=environment, timeout=READY_S).returncode == 0
+        print(f"the generated {language} client {'works' if works else 'does NOT work'}", flush=True)
+        good &= works
+    return good
+
+
 def calls_without_success(answers):
     """Documented calls of which nothing was seen but refusals: the generator never got through to them."""
     seen = {}
@@ -221,6 +238,7 @@ def main():
               f" and coordinator-{coordinator}, which does not lead", flush=True)
         orders = cluster.coordinators[coordinator]
         cluster.ask(f"{cluster.stores[store]}/v1/keyspaces/{hooks.KEYSPACE}", "PUT")
+        good = generated_clients_work(cluster.stores[store], cluster)
         runs = [
             hold("store", "store.yaml", cluster.stores[store], cluster, options, ["--exclude-path", "/v1/restore"]),
             hold("coordinator", "coordinator.yaml", orders, cluster, options, ["--exclude-tag", "orders"]),
@@ -233,7 +251,7 @@ def main():
         cluster.ask(f"{cluster.stores[store]}/v1/restore", "POST")
         cluster.ask(f"{orders}/v1/stores/store-{store}/undrain", "POST")
         cluster.await_whole("after the orders")
-        good = all(run[0] for run in runs)
+        good &= all(run[0] for run in runs)
         for what, (_, counts) in zip(("store", "coordinator"), runs):
             refused = calls_without_success(counts["answers"])
             if refused:

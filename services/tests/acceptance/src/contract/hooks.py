@@ -96,7 +96,11 @@ def before_call(context, case, kwargs):
         # Half of the generated leases are replaced with ones that exist.
         for part, field in ((case.path_parameters, "id"), (case.query or {}, "lease")):
             if isinstance(part.get(field), str) and LEASE.fullmatch(part[field]) and int(part[field], 16) % 2 == 0:
-                part[field] = grant_lease()
+                part[field] = prepare("POST", "leases")["id"]
+        # A generated key seldom exists, so plain ones are created first.
+        key = str(case.path_parameters.get("key", ""))
+        if operation != "putInKeyspace" and re.fullmatch(r"[A-Za-z0-9]([A-Za-z0-9/]|%2F){0,63}", key):
+            prepare("PUT", "kv/" + key)
     if case.operation.path.startswith("/v1/archive"):
         address_archive_call(case)
     store = os.environ.get("CONTRACT_ORDERS_TO")
@@ -106,11 +110,11 @@ def before_call(context, case, kwargs):
                 part[field] = store
 
 
-def grant_lease():
-    request = urllib.request.Request(f"{os.environ['CONTRACT_URL']}/v1/keyspaces/{KEYSPACE}/leases", b"{}",
-                                     {"Authorization": "Bearer " + os.environ["CONTRACT_TOKEN"]})
+def prepare(method, path):
+    request = urllib.request.Request(f"{os.environ['CONTRACT_URL']}/v1/keyspaces/{KEYSPACE}/{path}", b"{}",
+                                     {"Authorization": "Bearer " + os.environ["CONTRACT_TOKEN"]}, method=method)
     with urllib.request.urlopen(request, timeout=30) as response:
-        return json.load(response)["id"]
+        return json.load(response)
 
 
 def address_archive_call(case):
