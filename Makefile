@@ -32,7 +32,7 @@ dev-image: ## One container for development and tests, into Docker or Podman (PU
 publish: ## Push both images and the Helm chart (REGISTRY, TAG)
 artifacts: ## The files of a release, with checksums and an SBOM (docs/releasing.md)
 
-##@ Operate by commits (docs/operations/rollout.md)
+##@ Operate by commits (docs/operations/rollout.md; OVERLAY=FOLDER for a production overlay)
 release: ## VERSION=1.2.3: commit and push a new version; AUTO=1 promotes or reverts its canary by itself
 	@bin/rollout release "$(VERSION)"
 promote: ## Update one more pod
