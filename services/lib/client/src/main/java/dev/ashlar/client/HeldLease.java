@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 import dev.ashlar.client.error.AshlarException;
+
 /**
  * A lease that this process has granted or renewed. Its {@linkplain WriteOptions#lease(String) keys} are deleted when it expires
  * or is revoked. A pause of this process can outlast it, so a leader fences its writes by a {@link Txn} that compares the revision

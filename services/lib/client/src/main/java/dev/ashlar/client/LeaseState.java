@@ -2,6 +2,7 @@ package dev.ashlar.client;
 
 import java.time.Duration;
 import java.util.List;
+
 /**
  * A lease as the cluster has it.
  *

@@ -17,6 +17,7 @@ import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
+
 /** The calls for the leases of a keyspace. They throw as those of {@link AshlarClient} do. Thread-safe. */
 public final class Leases {
     private static final String PATH = "/v1/leases";

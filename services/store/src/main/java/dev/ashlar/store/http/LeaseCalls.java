@@ -27,6 +27,7 @@ import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.store.forward.Failure;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.replica.Replicas;
+
 /**
  * The calls of etcd's API that one HTTP request makes for a lease. They take the same path and pass the same checks as on etcd's
  * port; this class translates the caller, the IDs and the errors. On the event loop of the request.

@@ -31,6 +31,7 @@ import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.row.Keys;
 import dev.ashlar.store.replica.Replicas;
+
 /** {@code /v1/keyspaces/{name}/leases}: grants, renews, reads and revokes the leases that etcd's API has in that keyspace. */
 @Singleton
 public class LeaseRoute {

@@ -21,6 +21,7 @@ import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.Precondition;
+
 /**
  * A put that attaches its key to a lease. The commands of the HTTP API have no field for a lease, so the put is a transaction of
  * etcd's API, which has neither a content type nor an idempotency key.

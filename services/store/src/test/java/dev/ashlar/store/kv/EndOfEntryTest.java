@@ -15,6 +15,7 @@ import dev.ashlar.store.kv.history.HistoryEvent;
 import dev.ashlar.store.kv.history.HistoryRows;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** Which event of the history is the last of its log entry for a watch, compared with a search of the whole entry. */
 class EndOfEntryTest {
     private static final int CHANGES = 100;

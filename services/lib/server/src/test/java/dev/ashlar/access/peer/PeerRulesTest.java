@@ -27,6 +27,7 @@ import dev.ashlar.common.dns.Names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 /** A sender and a receiver with its access filter, over real sockets. */
 class PeerRulesTest {
     private static final String HOST = "peer.localhost";

@@ -8,6 +8,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
+
 /**
  * The keys that a log entry changes after an event. They tell whether the event is the entry's last one for a watch, whatever its
  * prefix. Only the two nearest keys in sort order matter, because no other key shares a longer prefix with that of the event.

@@ -12,6 +12,7 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.common.cluster.ClusterHeader;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** Two clusters without tokens, where a process of one gets an address that the other still uses. */
 @Tag("faults")
 class ReusedAddressTest {

@@ -20,6 +20,7 @@ import dev.ashlar.client.Leases;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
+
 /** {@code ashlar lease}: the leases of a keyspace. */
 public final class LeaseCommand implements Command {
     @Override
