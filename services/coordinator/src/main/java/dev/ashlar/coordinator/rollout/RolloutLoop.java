@@ -40,7 +40,7 @@ public final class RolloutLoop {
     /** The rollout as the headline and the metrics show it. */
     public record Report(Phase phase, String text) {}
 
-    private record Running(Trial trial, Soak soak, long beganMs) {}
+    private record Running(Trial trial, Soak soak, SoakClock clock) {}
 
     private final Control control;
     private final Vertx vertx;
@@ -107,6 +107,7 @@ public final class RolloutLoop {
                 LOG.warn(held.get().text(), failed instanceof IOException ? null : failed);
             }
             report = held;
+            running.ifPresent(now -> now.clock().pause());
         }
     }
 
@@ -269,11 +270,11 @@ public final class RolloutLoop {
             Thresholds limits =
                     settings.thresholds().withReplicationFactor(cluster.voters().size());
             Soak soak = new Soak(trial.soakS(), settings.timeoutS(), limits, trial.mode(), status.baseline());
-            running = Optional.of(new Running(trial, soak, control.nowMs()));
+            running = Optional.of(new Running(trial, soak, new SoakClock(control.nowMs())));
         }
         preferLeader(cluster, trial.leaders());
         List<PodSample> pods = sampler.sample(set, cluster, trial);
-        running.get().soak().add((control.nowMs() - running.get().beganMs()) / 1_000, pods);
+        running.get().soak().add(running.get().clock().sample(control.nowMs()), pods);
     }
 
     /** The control loops move the leadership. If they do not, the soak lacks its evidence and holds. */
