@@ -18,10 +18,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class DeadClientsTest {
-    private static final String TABLE = """
+    private static String table(String remote, int retransmissions, int probes) {
+        return """
               sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
                7: 0100007F:1F90 %s:C350 01 00000020:00000000 01:00000133 %08X 10001 %8d 4711 2 0000000000000000 640 4
-            """;
+            """.formatted(remote, retransmissions, probes);
+    }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -49,7 +51,7 @@ class DeadClientsTest {
 
         for (String word : attemptsByScan.split(" ", -1)) {
             int attempts = Integer.parseInt(word);
-            Files.writeString(table, TABLE.formatted(hex, areProbes ? 0 : attempts, areProbes ? attempts : 0));
+            Files.writeString(table, table(hex, areProbes ? 0 : attempts, areProbes ? attempts : 0));
             clients.scan();
         }
 
