@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 import signal
+import ssl
 import subprocess
 import sys
 import time
@@ -19,7 +20,8 @@ from typing import Any, TypeVar
 ROOT = Path(__file__).resolve().parents[3]
 BENCHMARK_CLIENTS = ROOT / "services/tools/benchmarks/src/main/go"
 SETTLE_S = 14  # a new cluster may move its leader once
-WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+WITHOUT_PROXY = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=TLS))
 
 T = TypeVar("T")
 
@@ -103,6 +105,8 @@ def memory_mib(pid: int, field: str) -> float:
 class Cluster(ABC):
     """Servers of etcd's API, numbered from 0. Their data is in `folder/data`, and their logs are below `folder`."""
 
+    scheme = "http"
+
     def __init__(self, folder: Path, first_port: int, size: int) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         self.folder = folder
@@ -119,7 +123,7 @@ class Cluster(ABC):
             self.stop()
 
     def call(self, server: int, path: str, **fields: object) -> Any:
-        return post(f"http://{self.endpoints[server]}/v3/{path}", **fields)
+        return post(f"{self.scheme}://{self.endpoints[server]}/v3/{path}", **fields)
 
     def is_healthy(self) -> bool:
         return all(self.call(server, "kv/range", key="eA==") for server in self.servers)
@@ -162,9 +166,9 @@ class Ashlar(Cluster):
 
     def __init__(self, options: argparse.Namespace, folder: Path, stores: int = 3, coordinators: int = 3) -> None:
         super().__init__(folder, 2379 + options.offset, stores)
-        self.urls = [f"http://127.0.0.1:{8080 + options.offset + i}" for i in self.servers]
+        self.urls = [f"{self.scheme}://127.0.0.1:{8080 + options.offset + i}" for i in self.servers]
         self.metrics_urls = [f"http://127.0.0.1:{9000 + options.offset + i}/q/metrics" for i in self.servers]
-        self.coordinator_url = f"http://127.0.0.1:{8180 + options.offset}"
+        self.coordinator_url = f"{self.scheme}://127.0.0.1:{8180 + options.offset}"
         self.coordinators = range(coordinators)
         self.command = [options.ashlar, "dev", "--etcd", "--port-offset", str(options.offset), "--data", str(self.data)]
         self.command += ["--stores", str(stores), "--coordinators", str(coordinators)]

@@ -1,0 +1,112 @@
+"""A cluster with TLS and the memory limit of the manifests. `ashlar dev` has neither, and restarts what has died."""
+
+import argparse
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+
+import clusters
+from clusters import ROOT, Ashlar
+
+# As in the images. A native executable has these options built in.
+JVM_OPTIONS = ["-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"]
+
+
+def own_cgroup() -> Path:
+    """The memory cgroup of this process. In version 2 its parent, since a cgroup with processes limits no children."""
+    paths = dict(line.split(":", 2)[1:] for line in Path("/proc/self/cgroup").read_text().splitlines())
+    if "memory" in paths:
+        return Path("/sys/fs/cgroup/memory" + paths["memory"])
+    return Path("/sys/fs/cgroup" + os.path.dirname(paths[""]))
+
+
+def limit_bytes(service: str) -> int:
+    manifest = (ROOT / f"gitops/base/{service}/statefulset.yaml").read_text()
+    return int(re.findall(r"limits:\s*\{?memory: (\d+)Mi", manifest)[0]) << 20
+
+
+def program(service: str, native: bool) -> list[str]:
+    """The command of a service, which logs its garbage collections."""
+    target = ROOT / f"services/{service}/target"
+    if native:
+        executables = list(target.glob("*-runner")) or sys.exit("No native executables: run `make native-build`.")
+        return [str(max(executables, key=os.path.getmtime)), "-XX:+PrintGC"]
+    java = subprocess.check_output([ROOT / "bin/find-jdk"], text=True).strip() + "/bin/java"
+    return [java, *JVM_OPTIONS, "-Xlog:gc", "-jar", str(target / "quarkus-app/quarkus-run.jar")]
+
+
+class LimitedAshlar(Ashlar):
+    """Three stores and a coordinator on the ports of `ashlar dev`, each in a cgroup below `options.cgroup`."""
+
+    scheme = "https"
+
+    def __init__(self, options: argparse.Namespace, folder: Path) -> None:
+        super().__init__(options, folder, coordinators=1)
+        self.options = options
+        self.ca_file = folder / "tls/ca.crt"
+        self.processes: dict[str, subprocess.Popen[bytes]] = {}
+        self.cgroups: list[Path] = []
+
+    def start(self) -> None:
+        script = ROOT / "gitops/components/tls/make-certificates"
+        subprocess.run([script, self.ca_file.parent, "127.0.0.1"], check=True, stdout=subprocess.DEVNULL)
+        clusters.TLS.load_verify_locations(self.ca_file)
+        self.data.mkdir()
+        offset = self.options.offset
+        self.launch("coordinator", 0, offset + 100, ASHLAR_EXPECT=1, ASHLAR_EXPECT_STORES=len(self.servers))
+        for i in self.servers:
+            self.launch("store", i, offset + i, ASHLAR_ETCD_PORT=2379 + offset + i)
+        clusters.until("a healthy cluster", lambda: self.ended() or self.is_healthy())
+
+    def launch(self, service: str, ordinal: int, offset: int, **settings: object) -> None:
+        name = f"{service}-{ordinal}"
+        hosts = ["ASHLAR_ADVERTISE_HOST", "ASHLAR_PEER_HOST", "QUARKUS_HTTP_HOST", "QUARKUS_MANAGEMENT_HOST"]
+        settings.update(
+            dict.fromkeys(hosts, "127.0.0.1"),
+            ASHLAR_NAME=name,
+            ASHLAR_DATA_DIR=self.data / name,
+            ASHLAR_COORDINATORS=self.coordinator_url,
+            ASHLAR_AUTH="off",
+            ASHLAR_TLS_DIR=self.ca_file.parent,
+            ASHLAR_PEER_PORT=8090 + offset,
+            QUARKUS_HTTP_PORT=8080 + offset,
+            QUARKUS_MANAGEMENT_PORT=9000 + offset,
+            MALLOC_ARENA_MAX=2,
+        )
+        environment = os.environ | {key: str(value) for key, value in settings.items()}
+        cgroup = self.create_cgroup(name, limit_bytes(service))
+        command = ["sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', str(cgroup)]
+        command += program(service, self.options.native)
+        with self.log(name).open("w") as log:
+            self.processes[name] = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
+
+    def create_cgroup(self, name: str, limit: int) -> Path:
+        cgroup: Path = self.options.cgroup / f"ashlar-{os.getpid()}-{name}"
+        try:
+            cgroup.mkdir()
+            self.cgroups.append(cgroup)
+            is_version_2 = (cgroup / "memory.max").exists()
+            with (cgroup / ("memory.max" if is_version_2 else "memory.limit_in_bytes")).open("r+") as setting:
+                setting.write(str(limit))
+        except OSError as error:
+            sys.exit(f"Cannot limit the memory: {error}. Set --cgroup to a writable cgroup with the memory controller.")
+        return cgroup
+
+    def stop(self) -> None:
+        for process in self.processes.values():
+            process.kill()
+            process.wait()
+        for cgroup in self.cgroups:
+            cgroup.rmdir()
+
+    def pid_of(self, name: str) -> int:
+        return self.processes[name].pid
+
+    def log(self, name: str) -> Path:
+        return self.folder / f"{name}.log"
+
+    def ended(self) -> list[str]:
+        codes = {name: process.poll() for name, process in self.processes.items()}
+        return [f"{name} has ended with code {code}" for name, code in codes.items() if code is not None]
