@@ -23,6 +23,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +59,7 @@ import static org.awaitility.Awaitility.await;
 /**
  * A single coordinator with a real log, database and sockets, and simulated stores. It is stopped and started again.
  */
+@Tag("slow")
 class CoordinatorAloneTest {
     private static final Actor ALICE = new Actor("alice", "", "10.0.0.7");
     private static final Access ACCESS = Access.of("off", Optional.empty(), Optional.empty(), "127.0.0.1");

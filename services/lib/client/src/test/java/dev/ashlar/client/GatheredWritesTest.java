@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Writes of many threads share requests, and each thread learns what became of its own. */
 @Timeout(180)
+@Tag("slow")
 class GatheredWritesTest {
     private static final int THREADS = 40;
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -12,11 +12,13 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Two stores, one shard: store-0 is the one that the client was told of. */
+@Tag("slow")
 class RoutingTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 

@@ -3,6 +3,7 @@ package dev.ashlar.client;
 import java.time.Duration;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,6 +16,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** "Open a watch, then list" misses nothing: what is written after {@code watch} has returned is told. */
 @Timeout(120)
+@Tag("slow")
 class WatchBeginsTest {
     private static final String OPEN = "id: c0\nevent: open\ndata: {}\n\n";
     private static final String PUT = "id: c1\nevent: put\ndata: {\"key\":\"a\",\"revision\":1}\n\n";

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.etcd.proto.DeleteRangeRequest;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Reads of a keyspace in which many keys were overwritten, deleted and created after a revision. */
+@Tag("slow")
 class LongRangesTest {
     private static final int KEYS = 20_000;
 

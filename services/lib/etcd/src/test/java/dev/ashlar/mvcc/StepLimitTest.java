@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.etcd.proto.Cleaning;
@@ -22,6 +23,7 @@ import dev.ashlar.etcd.proto.SavedRow;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Steps over keys as large as a request. Regression: they collected thousands of keys, whatever their size. */
+@Tag("slow")
 class StepLimitTest {
     private static final int KEYS = 24;
     private static final int KEY_BYTES = 1 << 20;

@@ -3,6 +3,7 @@ package dev.ashlar.store.kv;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * S8 and S3: every kind of command over stored data at the limits fits the heap of {@code ashlar dev}, and writes the rows that
  * release 0.2.0 writes. {@link LogReplay} gives that release's checksums.
  */
+@Tag("slow")
 class ApplyAtLimitsTest {
     @ParameterizedTest
     @CsvSource({

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDB;
 
@@ -33,6 +34,7 @@ import dev.ashlar.store.kv.command.KvCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Deleted keys leave the disk, and stop slowing scans. */
+@Tag("slow")
 class DeletedDataTest {
     private static final int TEAM = 1;
     private static final int MIB = 1 << 20;

@@ -5,6 +5,7 @@ import java.lang.management.ManagementFactory;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.store.kv.command.KvCommand;
@@ -16,6 +17,7 @@ import static dev.ashlar.store.kv.KvFixture.delete;
 import static dev.ashlar.store.kv.KvFixture.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("slow")
 class ExpiryTest {
     private static final long TTL_MS = 1000;
 

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +68,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** What both APIs may expect of one key table, where the {@link TwoApisModelTest} does not reach: sizes and limits. */
+@Tag("slow")
 class KeyTableTest {
     private static final long LEASE = 7;
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.Command;
@@ -18,6 +19,7 @@ import dev.ashlar.store.kv.row.ContentTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Prints how fast a shard applies; asserts nothing about time, which belongs to the machine. */
+@Tag("slow")
 class KvApplyRateTest {
     private static final int BATCH = 64;
     private static final int ROUNDS = 3;

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import static org.awaitility.Awaitility.await;
 
 /** What {@code ashlar lock NAME -- COMMAND} promises: nobody else runs under the lock while the command does. */
 @Timeout(120)
+@Tag("slow")
 class CommandUnderLockTest {
     /** Starts another process, tells its pid, and waits for it. */
     private static final String WORK = "exec > /dev/null 2>&1 < /dev/null; sleep 600 & echo $! > '%s'; wait";

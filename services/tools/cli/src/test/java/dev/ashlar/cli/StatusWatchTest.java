@@ -3,10 +3,12 @@ package dev.ashlar.cli;
 import java.util.List;
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("slow")
 class StatusWatchTest {
     /** store-1 has crashed and come back with a new version; store-0 waits for it. */
     private static final String ROLLOUT = """

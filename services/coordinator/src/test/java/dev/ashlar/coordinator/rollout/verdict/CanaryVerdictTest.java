@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The verdict of bin/canary.awk on the cases of services/tests/canary-verdicts.txt. */
 @ParameterizedClass
 @ValueSource(strings = {"awk", "original-awk", "mawk"})
+@Tag("slow")
 class CanaryVerdictTest {
     @TempDir
     Path directory;

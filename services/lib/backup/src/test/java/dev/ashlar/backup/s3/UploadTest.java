@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -22,6 +23,7 @@ import dev.ashlar.backup.FakeS3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("slow")
 class UploadTest {
     @Test
     void sigtermAbortsTheUpload() throws Exception {

@@ -12,6 +12,7 @@ import java.util.Random;
 
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
@@ -20,6 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Round trips of backups, and refusal of damaged ones. */
+@Tag("slow")
 class BackupFileTest {
     private static final BackupHeader HEADER =
             new BackupHeader("11111111-2222-3333-4444-555555555555", 1_800_000_000_000L, "0.1.0", 3);

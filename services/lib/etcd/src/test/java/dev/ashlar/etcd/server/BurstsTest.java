@@ -16,6 +16,7 @@ import com.google.protobuf.Message;
 import io.vertx.core.buffer.Buffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ import dev.ashlar.etcd.proto.PutRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** More requests at once than the budget has room for, from clients that follow flow control and never retry. */
+@Tag("slow")
 class BurstsTest {
     private static final String PUT = "/etcdserverpb.KV/Put";
     private static final int POOL_BYTES = 8 << 20;

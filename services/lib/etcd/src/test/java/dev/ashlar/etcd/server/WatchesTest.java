@@ -17,6 +17,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.memory.Budget;
@@ -37,6 +38,7 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Progress and memory of watches over a socket, with a budget that is smaller than their events. */
+@Tag("slow")
 class WatchesTest {
     private static final long POOL_BYTES = 16 << 20;
     private static final int VALUE_BYTES = 100_000;

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * is of an earlier version, which does not know the read index. In two of three, some or all entries are heavy.
  * Odd seeds have the log reserve. The message of a failure contains the seed.
  */
+@Tag("slow")
 class FaultHistoriesTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int SEEDS = Integer.getInteger("ashlar.sim.seeds", 40);

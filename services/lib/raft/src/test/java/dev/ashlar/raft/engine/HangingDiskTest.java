@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.raft.GroupStatus;
@@ -11,6 +12,7 @@ import dev.ashlar.raft.GroupStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A process whose disk hangs loses its leaderships, and its groups continue to accept writes. */
+@Tag("slow")
 class HangingDiskTest extends SimClusterTest {
     private static final int GROUPS = 6;
     private static final long STEP_NANOS = SECOND / 20;

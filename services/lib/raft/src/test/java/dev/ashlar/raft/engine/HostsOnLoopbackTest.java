@@ -20,6 +20,7 @@ import io.vertx.core.Vertx;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import dev.ashlar.raft.ReplicatedGroup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Three hosts with real disks and sockets in one process. */
+@Tag("slow")
 class HostsOnLoopbackTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int GROUPS = 3;

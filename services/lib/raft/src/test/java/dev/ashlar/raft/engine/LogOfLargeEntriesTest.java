@@ -5,6 +5,7 @@ import java.util.List;
 
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * The entries kept for slow followers are bounded in bytes, not only in number: large entries would otherwise fill
  * every disk (S9).
  */
+@Tag("slow")
 class LogOfLargeEntriesTest extends SimClusterTest {
     /** MicroRaft keeps 400 entries after a snapshot: 3.2 MB, in a log with a target of half a megabyte. */
     private static final int SNAPSHOT_EVERY = 4_000;

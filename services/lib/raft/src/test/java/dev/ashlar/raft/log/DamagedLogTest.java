@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Recovery of a log that was torn, truncated, changed or partly lost. */
+@Tag("slow")
 class DamagedLogTest {
     private static final LogOptions OPTIONS = new LogOptions(4 << 10, 64 << 10, 0);
 

@@ -22,6 +22,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * loss the log must contain everything that was synced and a prefix of the later operations, nothing else, and must
  * never refuse to start.
  */
+@Tag("slow")
 class LogUnderPowerCutsTest {
     private static final LogOptions OPTIONS = new LogOptions(4 << 10, 12 << 10, 0);
 

@@ -17,6 +17,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ import dev.ashlar.raft.engine.MicroRaftHost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Hosts with RocksDB states and real sockets, in one process, whose files are damaged or cannot be written. */
+@Tag("slow")
 class StorageFaultsOfHostsTest {
     private static final int SEGMENT_BYTES = 128 << 10;
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
@@ -25,6 +26,7 @@ import static dev.ashlar.raft.transport.TestPeers.turn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("slow")
 class FramesBetweenPeersTest {
     private final TestPeers peers = new TestPeers();
     private final Inbox inboxA = new Inbox();

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import dev.ashlar.common.Limits;
@@ -28,6 +29,7 @@ import static dev.ashlar.raft.transport.TestPeers.sendNow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+@Tag("slow")
 class HostilePeersTest {
     private static final String OTHER_CLUSTER = "99999999-2222-3333-4444-555555555555";
 

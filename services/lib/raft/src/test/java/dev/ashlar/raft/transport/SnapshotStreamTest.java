@@ -44,6 +44,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+@Tag("slow")
 class SnapshotStreamTest {
     private static final String SLOW_PEERS = "slow-peers";
     private static final int GROUP = 3;

@@ -9,6 +9,7 @@ import java.security.cert.X509Certificate;
 
 import io.vertx.core.http.HttpServerOptions;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Files of the shipped script. */
+@Tag("slow")
 class PemTest {
     @TempDir
     private Path directory;

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ import dev.ashlar.measure.process.Result;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The options and workloads of release 0.1.0 keep working. */
+@Tag("slow")
 class CompareTest {
     @ParameterizedTest
     @ValueSource(

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Both etcd clients against a real etcd; needs one by {@code ETCD} or on the PATH. */
 @Timeout(90)
+@Tag("slow")
 class EtcdRoundTripTest {
     @TempDir
     Path dir;

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import dev.ashlar.bench.http.HttpProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The Go program against a real etcd. */
+@Tag("slow")
 class GoLoadGeneratorTest {
     @Test
     @Timeout(900)

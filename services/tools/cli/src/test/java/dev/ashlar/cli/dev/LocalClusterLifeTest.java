@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Real processes on free ports, with a stand-in for the services that starts at once. */
 @Timeout(120)
+@Tag("slow")
 class LocalClusterLifeTest {
     @TempDir
     Path root;
