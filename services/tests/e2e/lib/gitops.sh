@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # The deployed repository: gitops/ of this checkout with its parameters filled in, changed by commits alone.
 
 deployed() { echo "$work/deployed"; }
