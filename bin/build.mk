@@ -5,7 +5,7 @@ JDK = $(shell bin/find-jdk 2>/dev/null)
 export PATH := $(PATH):$(CURDIR)/.tools/maven/bin
 # .mvn/jvm.config gives Maven the first JIT compiler alone and the serial collector: a build is too short to repay more.
 MVN = JAVA_HOME="$(JDK)" MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED $$MAVEN_OPTS" mvn -B -ntp
-PACKAGE = $(MVN) -q -Dmaven.test.skip -Dquick package
+PACKAGE = $(MVN) -q -Dmaven.test.skip -Dacceptance.skip -Dquick package
 
 # $(call chosen,TARGET,VARIABLE,DEFAULT,NAMES): the target TARGET-NAME for the name that VARIABLE holds.
 chosen = $(if $(filter $1,$(MAKECMDGOALS)),$(if $(filter-out $4,$($2)),$(error $2=$($2) is unknown. Choose one of: $4))$1-$(or $($2),$3))
