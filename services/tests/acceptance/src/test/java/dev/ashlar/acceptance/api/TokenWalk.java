@@ -64,11 +64,11 @@ final class TokenWalk {
             "GET    /v1/keyspaces/default/watch?prefix=app/&no=1   401 403 +   +   +",
             "POST   /v1/keyspaces/default/txn                      401 +   +   +   +",
             "POST   /v1/keyspaces/default/batch                    401 +   +   +   +",
-            // The body is not valid, which is found before the rights are checked.
+            // A shared default refuses leases for every token. KeyspaceTokensTest has the rights in other keyspaces.
             "POST   /v1/keyspaces/default/leases                   401 +   +   +   +",
             "GET    /v1/keyspaces/default/leases/1                 401 +   +   +   +",
-            "POST   /v1/keyspaces/default/leases/1/renew           401 +   403 +   +",
-            "DELETE /v1/keyspaces/default/leases/1                 401 +   403 +   +",
+            "POST   /v1/keyspaces/default/leases/1/renew           401 +   +   +   +",
+            "DELETE /v1/keyspaces/default/leases/1                 401 +   +   +   +",
             "POST   /v1/keyspaces/team/leases/1/renew              401 403 403 403 +",
             "GET    /v1/keyspaces/team/kv/app/x                    401 403 403 403 +",
             "POST   /v1/keyspaces/team/txn                         401 403 403 403 +",
