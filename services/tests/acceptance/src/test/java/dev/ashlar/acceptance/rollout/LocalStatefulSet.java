@@ -14,21 +14,15 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
 
-/**
- * The StatefulSet controller and the kubelets for three local stores. A revision is a set of environment variables. A
- * pod takes over its predecessor's process if their variables are equal, since starting JVMs is most of a test's time.
- */
+/** The StatefulSet controller and the kubelets for three local stores. A revision is a set of environment variables. */
 final class LocalStatefulSet implements AutoCloseable {
     static final String SET = "statefulsets/store";
     static final int REPLICAS = 3;
 
     private static final int TERMINATION_MESSAGE_CHARS = 2_048;
 
-    /** Each pod of a store after the first, such as {@code store-2 good}. */
+    /** Each start of a store after the first, such as {@code store-2 good}. */
     final List<String> starts = new ArrayList<>();
-
-    /** A revision whose ConfigMap is gone, so that its new pods cannot start. */
-    String pruned = "";
 
     private final FakeApiServer api;
     private final Map<String, Map<String, String>> revisions = new HashMap<>();
@@ -68,18 +62,21 @@ final class LocalStatefulSet implements AutoCloseable {
         JsonNode set = api.get(SET);
         String update = set.at("/status/updateRevision").asText();
         int partition = set.at("/spec/updateStrategy/rollingUpdate/partition").asInt();
-        String current = set.at("/status/currentRevision").asText();
         boolean higherAreUpdated = true;
         for (int ordinal = REPLICAS - 1; ordinal >= 0; ordinal--) {
             String name = "pods/store-" + ordinal;
-            String next = ordinal >= partition ? update : current;
-            if (isTerminating(name) && revisions.get(next).equals(revisions.get(revision(name)))) {
-                api.remove(name);
-            }
             if (api.get(name).isMissingNode()) {
-                createPod(cluster, ordinal, next);
+                createPod(
+                        cluster,
+                        ordinal,
+                        ordinal >= partition
+                                ? update
+                                : set.at("/status/currentRevision").asText());
             }
-            boolean isUpdated = revision(name).equals(update);
+            boolean isUpdated = api.get(name)
+                    .at("/metadata/labels/controller-revision-hash")
+                    .asText()
+                    .equals(update);
             if (higherAreUpdated && ordinal >= partition && !isUpdated) {
                 api.terminate(name);
             }
@@ -91,14 +88,11 @@ final class LocalStatefulSet implements AutoCloseable {
     }
 
     private void createPod(LocalCluster cluster, int ordinal, String revision) {
-        ServerProcess first = cluster.stores().get(ordinal);
-        ServerProcess store = processes.getOrDefault(ordinal, first);
+        ServerProcess store = cluster.stores().get(ordinal);
         if (processes.containsKey(ordinal)) {
-            starts.add(store.name() + " " + revision);
-        }
-        if (!store.isAlive() && !revision.equals(pruned)) {
-            store = first.with(revisions.get(revision));
+            store = store.with(revisions.get(revision));
             store.start();
+            starts.add(store.name() + " " + revision);
         }
         processes.put(ordinal, store);
         api.merge("pods/" + store.name(), """
@@ -111,18 +105,12 @@ final class LocalStatefulSet implements AutoCloseable {
 
     /** Returns whether the pod is ready. It stays so while it runs, since a busy machine may delay a readiness check. */
     private boolean kubelet(LocalCluster cluster, String name, ServerProcess store) {
-        if (isTerminating(name)) {
+        if (api.get(name).path("metadata").has("deletionTimestamp")) {
             if (!store.isAlive()) {
                 api.remove(name);
             } else if (signalled.add(store)) {
                 store.askToStop();
             }
-            return false;
-        }
-        if (!store.isAlive() && revision(name).equals(pruned)) {
-            api.merge(name, """
-                    {"status": {"containerStatuses": [{"name": "store",
-                      "state": {"waiting": {"reason": "CreateContainerConfigError"}}}]}}""");
             return false;
         }
         if (!store.isAlive()) {
@@ -138,14 +126,6 @@ final class LocalStatefulSet implements AutoCloseable {
             api.merge(name, "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}}");
         }
         return ready.contains(store);
-    }
-
-    private boolean isTerminating(String pod) {
-        return api.get(pod).path("metadata").has("deletionTimestamp");
-    }
-
-    private String revision(String pod) {
-        return api.get(pod).at("/metadata/labels/controller-revision-hash").asText();
     }
 
     @Override

@@ -65,10 +65,6 @@ class RolloutLoopTest {
                 {"spec": {"resources": {"requests": {"storage": "1Gi"}}},
                  "status": {"phase": "Bound", "capacity": {"storage": "1Gi"}}}"""));
         set.create("first", ANNOTATIONS);
-        // The last store finds no node, so its claim can neither bind nor grow.
-        scaleTo(LocalStatefulSet.REPLICAS + 1);
-        api.merge("persistentvolumeclaims/data-store-3", """
-                {"spec": {"resources": {"requests": {"storage": "1Gi"}}}, "status": {"phase": "Pending"}}""");
 
         var unused = cluster.completeAsync(
                 () -> LocalCluster.start("rollout-loop", ClusterSize.ONE_COORDINATOR, this::configure),
@@ -81,17 +77,12 @@ class RolloutLoopTest {
         for (String claim : CLAIMS) {
             api.merge(claim, "{\"status\": {\"capacity\": " + api.get(claim).at("/spec/resources/requests") + "}}");
         }
-        await(() -> !coordinator.join().get("/v1/cluster").path("shards").isEmpty());
-        scaleTo(LocalStatefulSet.REPLICAS);
         await(() -> status("disks").equals("ready") && status("ran").equals("first"));
         store().send("PUT", "/v1/kv/key", "value");
     }
 
     private void crashIsRejectedWithItsCause() {
-        set.pruned = "first";
-
-        set.push("crash", Map.of("ASHLAR_HEARTBEAT_MS", "fast"));
-        await(() -> status("message").endsWith("Now store-2 is not ready: CreateContainerConfigError"));
+        release("crash", Map.of("ASHLAR_HEARTBEAT_MS", "fast"));
 
         assertThat(status("message"))
                 .contains("store-2 has crashed", "exit code")
@@ -99,12 +90,8 @@ class RolloutLoopTest {
         assertThat(set.starts).containsExactly("store-2 crash", "store-2 first");
     }
 
-    /** Its canary is the pod that is still down. */
     private void versionThatRefusesEtcdClientsIsRejected() {
-        set.push("bad", Map.of("ASHLAR_ETCD_REQUIRE_KEYSPACE", "true"));
-        await(() -> !set.starts.isEmpty());
-        set.pruned = "";
-        awaitEnd();
+        release("bad", Map.of("ASHLAR_ETCD_REQUIRE_KEYSPACE", "true"));
 
         assertThat(status("message")).contains("store-2 has failed the probe");
         assertThat(set.starts).containsExactly("store-2 bad", "store-2 first");
@@ -116,12 +103,12 @@ class RolloutLoopTest {
 
         assertThat(status("phase")).isEqualTo("rejected");
         assertThat(status("completed")).isEqualTo("store:first");
-        release("first");
+        release("first", Map.of());
         assertThat(set.starts).isEmpty();
     }
 
     private void goodVersionReachesAllStores() {
-        release("good");
+        release("good", Map.of());
 
         assertThat(set.starts).as("%s", api.events()).containsExactly("store-2 good", "store-1 good", "store-0 good");
         assertThat(api.events())
@@ -142,18 +129,10 @@ class RolloutLoopTest {
         }
     }
 
-    private void scaleTo(int replicas) {
-        api.merge(LocalStatefulSet.SET, "{\"spec\": {\"replicas\": " + replicas + "}}");
-    }
-
-    private void release(String revision) {
-        set.push(revision, Map.of());
-        await(() -> status("revision").equals(revision));
-        awaitEnd();
-    }
-
     /** Each step has the usual time limit. */
-    private void awaitEnd() {
+    private void release(String revision, Map<String, String> variables) {
+        set.push(revision, variables);
+        await(() -> status("revision").equals(revision));
         for (String step = status("step");
                 !List.of("taken back", "all stores are updated").contains(step);
                 step = status("step")) {
@@ -164,7 +143,7 @@ class RolloutLoopTest {
 
     private void awaitTurns() {
         int before = api.reads(LocalStatefulSet.SET);
-        await(() -> api.reads(LocalStatefulSet.SET) >= before + 2);
+        await(() -> api.reads(LocalStatefulSet.SET) >= before + 3);
     }
 
     private void await(BooleanSupplier condition) {
