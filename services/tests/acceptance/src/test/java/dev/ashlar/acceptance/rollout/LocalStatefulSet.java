@@ -21,8 +21,11 @@ final class LocalStatefulSet implements AutoCloseable {
 
     private static final int TERMINATION_MESSAGE_CHARS = 2_048;
 
-    /** Each start of a store after the first, such as {@code store-2 good}. */
+    /** Each pod of a store after the first, such as {@code store-2 good}. */
     final List<String> starts = new ArrayList<>();
+
+    /** A revision whose ConfigMap is gone, so that its new pods cannot start. */
+    String pruned = "";
 
     private final FakeApiServer api;
     private final Map<String, Map<String, String>> revisions = new HashMap<>();
@@ -62,21 +65,15 @@ final class LocalStatefulSet implements AutoCloseable {
         JsonNode set = api.get(SET);
         String update = set.at("/status/updateRevision").asText();
         int partition = set.at("/spec/updateStrategy/rollingUpdate/partition").asInt();
+        String current = set.at("/status/currentRevision").asText();
         boolean higherAreUpdated = true;
         for (int ordinal = REPLICAS - 1; ordinal >= 0; ordinal--) {
             String name = "pods/store-" + ordinal;
+            String next = ordinal >= partition ? update : current;
             if (api.get(name).isMissingNode()) {
-                createPod(
-                        cluster,
-                        ordinal,
-                        ordinal >= partition
-                                ? update
-                                : set.at("/status/currentRevision").asText());
+                createPod(cluster, ordinal, next);
             }
-            boolean isUpdated = api.get(name)
-                    .at("/metadata/labels/controller-revision-hash")
-                    .asText()
-                    .equals(update);
+            boolean isUpdated = revision(name).equals(update);
             if (higherAreUpdated && ordinal >= partition && !isUpdated) {
                 api.terminate(name);
             }
@@ -88,11 +85,14 @@ final class LocalStatefulSet implements AutoCloseable {
     }
 
     private void createPod(LocalCluster cluster, int ordinal, String revision) {
-        ServerProcess store = cluster.stores().get(ordinal);
+        ServerProcess first = cluster.stores().get(ordinal);
+        ServerProcess store = processes.getOrDefault(ordinal, first);
         if (processes.containsKey(ordinal)) {
-            store = store.with(revisions.get(revision));
-            store.start();
             starts.add(store.name() + " " + revision);
+        }
+        if (!store.isAlive() && !revision.equals(pruned)) {
+            store = first.with(revisions.get(revision));
+            store.start();
         }
         processes.put(ordinal, store);
         api.merge("pods/" + store.name(), """
@@ -105,12 +105,18 @@ final class LocalStatefulSet implements AutoCloseable {
 
     /** Returns whether the pod is ready. It stays so while it runs, since a busy machine may delay a readiness check. */
     private boolean kubelet(LocalCluster cluster, String name, ServerProcess store) {
-        if (api.get(name).path("metadata").has("deletionTimestamp")) {
+        if (isTerminating(name)) {
             if (!store.isAlive()) {
                 api.remove(name);
             } else if (signalled.add(store)) {
                 store.askToStop();
             }
+            return false;
+        }
+        if (!store.isAlive() && revision(name).equals(pruned)) {
+            api.merge(name, """
+                    {"status": {"containerStatuses": [{"name": "store",
+                      "state": {"waiting": {"reason": "CreateContainerConfigError"}}}]}}""");
             return false;
         }
         if (!store.isAlive()) {
@@ -126,6 +132,14 @@ final class LocalStatefulSet implements AutoCloseable {
             api.merge(name, "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]}}");
         }
         return ready.contains(store);
+    }
+
+    private boolean isTerminating(String pod) {
+        return api.get(pod).path("metadata").has("deletionTimestamp");
+    }
+
+    private String revision(String pod) {
+        return api.get(pod).at("/metadata/labels/controller-revision-hash").asText();
     }
 
     @Override

@@ -65,6 +65,10 @@ class RolloutLoopTest {
                 {"spec": {"resources": {"requests": {"storage": "1Gi"}}},
                  "status": {"phase": "Bound", "capacity": {"storage": "1Gi"}}}"""));
         set.create("first", ANNOTATIONS);
+        // The last store finds no node, so its claim can neither bind nor grow.
+        scaleTo(LocalStatefulSet.REPLICAS + 1);
+        api.merge("persistentvolumeclaims/data-store-3", """
+                {"spec": {"resources": {"requests": {"storage": "1Gi"}}}, "status": {"phase": "Pending"}}""");
 
         var unused = cluster.completeAsync(
                 () -> LocalCluster.start("rollout-loop", ClusterSize.ONE_COORDINATOR, this::configure),
@@ -77,12 +81,17 @@ class RolloutLoopTest {
         for (String claim : CLAIMS) {
             api.merge(claim, "{\"status\": {\"capacity\": " + api.get(claim).at("/spec/resources/requests") + "}}");
         }
+        await(() -> !coordinator.join().get("/v1/cluster").path("shards").isEmpty());
+        scaleTo(LocalStatefulSet.REPLICAS);
         await(() -> status("disks").equals("ready") && status("ran").equals("first"));
         store().send("PUT", "/v1/kv/key", "value");
     }
 
     private void crashIsRejectedWithItsCause() {
-        release("crash", Map.of("ASHLAR_HEARTBEAT_MS", "fast"));
+        set.pruned = "first";
+
+        set.push("crash", Map.of("ASHLAR_HEARTBEAT_MS", "fast"));
+        await(() -> status("message").endsWith("Now store-2 is not ready: CreateContainerConfigError"));
 
         assertThat(status("message"))
                 .contains("store-2 has crashed", "exit code")
@@ -90,8 +99,12 @@ class RolloutLoopTest {
         assertThat(set.starts).containsExactly("store-2 crash", "store-2 first");
     }
 
+    /** Its canary is the pod that is still down. */
     private void versionThatRefusesEtcdClientsIsRejected() {
-        release("bad", Map.of("ASHLAR_ETCD_REQUIRE_KEYSPACE", "true"));
+        set.push("bad", Map.of("ASHLAR_ETCD_REQUIRE_KEYSPACE", "true"));
+        await(() -> !set.starts.isEmpty());
+        set.pruned = "";
+        awaitEnd();
 
         assertThat(status("message")).contains("store-2 has failed the probe");
         assertThat(set.starts).containsExactly("store-2 bad", "store-2 first");
@@ -103,12 +116,12 @@ class RolloutLoopTest {
 
         assertThat(status("phase")).isEqualTo("rejected");
         assertThat(status("completed")).isEqualTo("store:first");
-        release("first", Map.of());
+        release("first");
         assertThat(set.starts).isEmpty();
     }
 
     private void goodVersionReachesAllStores() {
-        release("good", Map.of());
+        release("good");
 
         assertThat(set.starts).as("%s", api.events()).containsExactly("store-2 good", "store-1 good", "store-0 good");
         assertThat(api.events())
@@ -129,10 +142,18 @@ class RolloutLoopTest {
         }
     }
 
-    /** Each step has the usual time limit. */
-    private void release(String revision, Map<String, String> variables) {
-        set.push(revision, variables);
+    private void scaleTo(int replicas) {
+        api.merge(LocalStatefulSet.SET, "{\"spec\": {\"replicas\": " + replicas + "}}");
+    }
+
+    private void release(String revision) {
+        set.push(revision, Map.of());
         await(() -> status("revision").equals(revision));
+        awaitEnd();
+    }
+
+    /** Each step has the usual time limit. */
+    private void awaitEnd() {
         for (String step = status("step");
                 !List.of("taken back", "all stores are updated").contains(step);
                 step = status("step")) {
@@ -143,7 +164,7 @@ class RolloutLoopTest {
 
     private void awaitTurns() {
         int before = api.reads(LocalStatefulSet.SET);
-        await(() -> api.reads(LocalStatefulSet.SET) >= before + 3);
+        await(() -> api.reads(LocalStatefulSet.SET) >= before + 2);
     }
 
     private void await(BooleanSupplier condition) {
