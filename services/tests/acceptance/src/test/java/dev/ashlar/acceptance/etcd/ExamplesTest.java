@@ -31,6 +31,7 @@ import dev.ashlar.acceptance.cluster.ServerProcess;
 import dev.ashlar.launch.LocalProcess;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 /** The programs of docs/examples, while stores are killed and frozen. */
 @Tag("faults")
 class ExamplesTest {
