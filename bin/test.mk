@@ -19,7 +19,7 @@ tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.
   -Dtest='$(TESTS)' -Dgroups='$1' $2 && \
   { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
 
-FEW_SEEDS = -Dsim.histories=500 -Dashlar.sim.histories=8 -Dashlar.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
+FEW_SEEDS = -Dsim.histories=500 -Dengine.sim.histories=8 -Dengine.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
 
 test-default: TESTS = SmokeTest,LinksTest
 test-default: jdk
@@ -106,7 +106,7 @@ test-histories: jdk
 	$(call release_in,ASHLAR_LAST_RELEASE) && $(MVN) -Dquick test -pl services/lib/raft,services/coordinator -am \
 	  -Dtest=MemberHistoriesTest,OverlappingFaultsHistoriesTest,LastReleaseHistories,SeededHistoriesTest \
 	  "-Dtest.jvm.compiler=-XX:+TieredCompilation" -Dsim.dir=$(HISTORIES_DIR) \
-	  -Dsurefire.failIfNoSpecifiedTests=false -Dashlar.sim.histories=$(HISTORIES) -Dashlar.sim.seed=$(HISTORIES_SEED) \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dengine.sim.histories=$(HISTORIES) -Dengine.sim.seed=$(HISTORIES_SEED) \
 	  -Dsim.histories=$$((2 * $(HISTORIES)))
 
 # Requests for each call, and where their chance begins.

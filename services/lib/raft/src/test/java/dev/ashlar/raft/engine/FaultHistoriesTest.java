@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @Tag("slow")
 class FaultHistoriesTest {
     private static final long SECOND = 1_000_000_000L;
-    private static final int SEEDS = Integer.getInteger("ashlar.sim.seeds", 40);
+    private static final int SEEDS = Integer.getInteger("engine.sim.seeds", 40);
 
     private static final Consumer<SimCluster> NOTHING = cluster -> {};
 

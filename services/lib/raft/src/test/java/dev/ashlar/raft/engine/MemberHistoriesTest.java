@@ -24,8 +24,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * message of a failure contains the seed. {@code make test-histories HISTORIES=5000} runs more.
  */
 class MemberHistoriesTest {
-    private static final int HISTORIES = Integer.getInteger("ashlar.sim.histories", 100);
-    private static final long FIRST_SEED = Long.getLong("ashlar.sim.seed", 1);
+    private static final int HISTORIES = Integer.getInteger("engine.sim.histories", 100);
+    private static final long FIRST_SEED = Long.getLong("engine.sim.seed", 1);
 
     @TempDir(factory = SimDisks.class)
     private Path directory;

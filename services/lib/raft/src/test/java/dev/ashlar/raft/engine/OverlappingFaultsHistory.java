@@ -24,8 +24,8 @@ final class OverlappingFaultsHistory {
     /** Ten of the longest election timeouts: the faulty minority may win an election, and then fail to lead. */
     private static final long WRITES_RESUME_MS = 30_000;
 
-    private static final int HISTORIES = Integer.getInteger("ashlar.sim.histories", 66);
-    private static final long FIRST_SEED = Long.getLong("ashlar.sim.seed", 1);
+    private static final int HISTORIES = Integer.getInteger("engine.sim.histories", 66);
+    private static final long FIRST_SEED = Long.getLong("engine.sim.seed", 1);
 
     private static final List<Integer> SIZES = List.of(1, 2, 3, 3, 3, 4, 4, 4, 5, 5, 6);
 

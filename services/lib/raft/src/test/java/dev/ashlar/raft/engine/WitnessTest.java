@@ -169,7 +169,7 @@ class WitnessTest extends SimClusterTest {
     }
 
     static IntStream seeds() {
-        return IntStream.rangeClosed(1, Integer.getInteger("ashlar.sim.seeds", 12));
+        return IntStream.rangeClosed(1, Integer.getInteger("engine.sim.seeds", 12));
     }
 
     private void form(int seed, int voters) {
