@@ -1,6 +1,6 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := default all modules acceptance quick faults partial-faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) test-measure drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
@@ -19,6 +19,7 @@ tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.
   -Dtest='$(TESTS)' -Dgroups='$1' $2 && \
   { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
 
+# A test that reads one of these numbers has the tag `slow` or `seeded`, so that the suite `rest` runs all its seeds.
 FEW_SEEDS = -Dsim.histories=500 -Dengine.sim.histories=8 -Dengine.sim.seeds=4 -Dsim.dir=$(HISTORIES_DIR)
 
 test-default: TESTS = SmokeTest,LinksTest
@@ -32,12 +33,16 @@ test-default: jdk
 test-all: jdk
 	@$(MAKE) --no-print-directory test-modules && $(MAKE) --no-print-directory test-acceptance; status=$$?; echo; bin/test-summary; exit $$status
 
+# `all` without the modules' tests that the default suite runs in full.
+test-rest:
+	@$(MAKE) --no-print-directory test-all MODULE_TAGS=slow,seeded
+
 # Two modules at a time. The acceptance tests are only compiled here, with the quality gates.
 # Error Prone runs only in a compilation, which Maven would skip for the classes of a build without the gates.
 test-modules: jdk
 	$(CLEAR_REPORTS)
 	@find services -path '*/target/*classes/*.class' -delete
-	$(MVN) -T2 verify -Dacceptance.skip=true -Dsim.dir=$(HISTORIES_DIR)
+	$(MVN) -T2 verify -Dacceptance.skip=true -Dsim.dir=$(HISTORIES_DIR) $(MODULE_TAGS:%=-Dgroups=%)
 	@mkdir -p target && touch $(STAMP)
 
 test-acceptance: build

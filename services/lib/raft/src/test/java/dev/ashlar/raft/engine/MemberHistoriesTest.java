@@ -11,6 +11,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Seeded histories of groups that change their members under faults ({@link MemberHistory}), several in parallel. The
  * message of a failure contains the seed. {@code make test-histories HISTORIES=5000} runs more.
  */
+@Tag("seeded")
 class MemberHistoriesTest {
     private static final int HISTORIES = Integer.getInteger("engine.sim.histories", 100);
     private static final long FIRST_SEED = Long.getLong("engine.sim.seed", 1);

@@ -3,10 +3,12 @@ package dev.ashlar.raft.engine;
 import java.io.IOException;
 import java.nio.file.Path;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Seeded histories with overlapping faults ({@link OverlappingFaultsHistory}). The suite {@code histories} runs more. */
+@Tag("seeded")
 class OverlappingFaultsHistoriesTest {
     @Test
     void nothingIsLostAndAMajorityWrites(@TempDir(factory = SimDisks.class) Path directory) throws IOException {

@@ -31,12 +31,30 @@ class CiCoverageTest {
     @Test
     void everySuiteRuns() {
         List<String> covered = suitesThatRun();
-        assertThat(steps).contains("\nmake test\nmake test SUITE=all\n");
-        covered.addAll(List.of("default", "modules", "acceptance"));
+        assertThat(steps).contains("\nmake test\nmake test SUITE=rest\n");
+        covered.addAll(List.of("default", "all", "modules", "acceptance"));
         assertThat(tagsOf("faults")).containsAll(tagsOf("campaigns"));
         covered.add("campaigns");
 
         assertThat(words(makefile, "^TEST_SUITES := (.*)")).isNotEmpty().isSubsetOf(covered);
+    }
+
+    @Test
+    void theSuiteRestHasEveryTestThatRunsWithFewSeedsByDefault() throws Exception {
+        assertThat(words(makefile, "MODULE_TAGS=(.*)")).containsExactly("slow", "seeded");
+        Pattern readsSeeds = Pattern.compile("sim\\.(histories|seeds)\"|OverlappingFaultsHistory");
+        List<Path> seeded = new ArrayList<>();
+        for (String module : List.of("lib/raft", "coordinator")) {
+            for (Path source : files("services/" + module + "/src/test", "Test.java")) {
+                if (readsSeeds.matcher(Files.readString(source)).find()) {
+                    seeded.add(source);
+                }
+            }
+        }
+
+        assertThat(seeded)
+                .isNotEmpty()
+                .allSatisfy(source -> assertThat(source).content().containsAnyOf("@Tag(\"slow\")", "@Tag(\"seeded\")"));
     }
 
     @Test
@@ -66,6 +84,7 @@ class CiCoverageTest {
     void noDrillRunsInTwoParts() throws Exception {
         List<String> drills = drillsOfParts();
         drills.removeAll(List.of("first-sync", "upgrade")); // every part deploys, and upgrade has several releases
+        List.of("life-good-tag", "life-bad-tag").forEach(drills::remove); // the gate repeats these stages of k8s-life
 
         assertThat(drills).doesNotHaveDuplicates();
     }
