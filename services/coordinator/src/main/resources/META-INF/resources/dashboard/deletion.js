@@ -26,7 +26,7 @@ export async function deleteAll(prefix, status, done) {
   }
 }
 
-/** Resolves to the number of deleted keys. The deletion of very many keys goes on after the wait for its answer has ended. */
+/** Resolves to the number of deleted keys. The deletion of very many keys goes on after the wait for its response has ended. */
 async function remove(prefix, found, status) {
   for (let late = false; ; late = true) {
     try {

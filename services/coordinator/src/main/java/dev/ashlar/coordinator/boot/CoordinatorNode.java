@@ -76,7 +76,7 @@ public class CoordinatorNode {
     /** Timeout for one change of the group's members. After it the next change is decided from the current state. */
     private static final long MEMBER_CHANGE_MS = 20_000;
 
-    /** Time without an answer after which a coordinator counts as silent. */
+    /** Time without a response after which a coordinator counts as silent. */
     private static final long SILENT_AFTER_MS = 12_000;
 
     /** The parts that exist once the group is formed. */
@@ -254,7 +254,7 @@ public class CoordinatorNode {
                 runs == null ? List.of() : runs.group().alarms());
     }
 
-    /** What a member last reported of its process; empty when it has never answered. */
+    /** What a member last reported of its process; empty when it has never responded. */
     public Optional<Heard> heard(String nodeId) {
         return nodeId.equals(self().toString()) ? Optional.of(new Heard(report(), 0, false)) : peers.heard(nodeId);
     }
@@ -283,12 +283,12 @@ public class CoordinatorNode {
                 .toList();
     }
 
-    /** Asks all coordinators for their status. Completes when all have answered or timed out; never fails. */
+    /** Asks all coordinators for their status. Completes when all have responded or timed out; never fails. */
     public CompletionStage<List<Answer>> askOthers() {
         return peers.ask().toCompletionStage().exceptionally(failed -> List.of());
     }
 
-    /** Names of the members that have not answered for {@link #SILENT_AFTER_MS}. */
+    /** Names of the members that have not responded for {@link #SILENT_AFTER_MS}. */
     public List<String> silentMembers() {
         return members().stream()
                 .filter(member -> !member.equals(self().toString()) && !peers.answered(member, SILENT_AFTER_MS))

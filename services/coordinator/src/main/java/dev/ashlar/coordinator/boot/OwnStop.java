@@ -32,7 +32,7 @@ import dev.ashlar.coordinator.group.ClusterGroup;
  *   <li>its group is not formed, or its engine has failed;
  *   <li>the group has had no leader for {@link #LEADERLESS_MS}: there is no majority to protect;
  *   <li>it led while the whole cluster shut down, and has lost its majority by letting the others stop;
- *   <li>the leader answers {@code 404}: this coordinator is no longer a member, or the leader's version has no safe
+ *   <li>the leader responds with {@code 404}: this coordinator is no longer a member, or the leader's version has no safe
  *       stop.
  * </ol>
  *
@@ -61,7 +61,7 @@ public class OwnStop {
                 vertx, new HttpClientOptions().setConnectTimeout(TIMEOUT_MS).setMaxPoolSize(1));
     }
 
-    /** The leader's current answer. */
+    /** The leader's current response. */
     public GateAnswer ask() throws InterruptedException {
         Optional<CoordinatorNode.Running> running = node.running();
         if (running.isEmpty() || node.exitCode() != 0 || isBroken(running.get().group())) {

@@ -20,13 +20,13 @@ import dev.ashlar.raft.Member;
  *   <li>Once the learner is healthy and has caught up, the voter with its name, whose disk it replaces, is removed;
  *       then the learner is promoted. In this order the lost disk never votes again,
  *       and a quorum never includes one more dead voter.
- *   <li>A learner is removed when its name answers with another disk, or when it does not answer while all others do.
+ *   <li>A learner is removed when its name responds with another disk, or when it does not respond while all others do.
  *   <li>A voter is never removed for being silent or for missing in the discovery: DNS omits every pod that has no
  *       address yet, as during a restart. A voter is removed only when another disk has taken its place.
  *   <li>A voter is added or removed only if a majority stores entries afterwards, by the rule of {@link VoterHealth}.
  * </ol>
  *
- * <p>Pure: the status of the group and the last answers are arguments.
+ * <p>Pure: the status of the group and the last responses are arguments.
  */
 public final class GroupMembers {
     private static final long LAG_ENTRIES_MAX = 100;
@@ -60,7 +60,7 @@ public final class GroupMembers {
      *
      * @param status status of the leader's replica
      * @param progress the leader's evidence of the members
-     * @param answers answers of all coordinators that discovery names, from the last round
+     * @param answers responses of all coordinators that discovery names, from the last round
      */
     public static Optional<Change> decide(
             String clusterId, GroupStatus status, List<MemberProgress> progress, List<Answer> answers) {

@@ -23,7 +23,7 @@ import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
 
 /**
- * Cache of the coordinators' last answers, with their ids and addresses; this coordinator is included. Thread-safe.
+ * Cache of the coordinators' last responses, with their ids and addresses; this coordinator is included. Thread-safe.
  * Bounded: keeps only the last disk of each name.
  */
 public final class Peers {
@@ -32,9 +32,9 @@ public final class Peers {
     private static final int NAMES_MAX = 64;
 
     /**
-     * The last answer of a coordinator.
+     * The last response of a coordinator.
      *
-     * @param answeredMs time of the answer by {@link System#nanoTime()}, in milliseconds
+     * @param answeredMs time of the response by {@link System#nanoTime()}, in milliseconds
      */
     private record Known(BootstrapStatus status, long answeredMs) {}
 
@@ -82,7 +82,7 @@ public final class Peers {
                 });
     }
 
-    /** Parses an answer; empty when it is incomplete or invalid. */
+    /** Parses a response; empty when it is incomplete or invalid. */
     private Optional<BootstrapStatus> parse(byte[] body) {
         try {
             BootstrapStatus status = json.readValue(body, BootstrapStatus.class);
@@ -124,21 +124,21 @@ public final class Peers {
         return known(nodeId).map(known -> known.status().httpAddress()).orElse("");
     }
 
-    /** Whether the node has answered within the given time, in milliseconds. */
+    /** Whether the node has responded within the given time, in milliseconds. */
     public boolean answered(String nodeId, long withinMs) {
         return known(nodeId)
                 .filter(known -> nowMs() - known.answeredMs() <= withinMs)
                 .isPresent();
     }
 
-    /** The last answer of a node; empty when it has never answered. */
+    /** The last response of a node; empty when it has never responded. */
     public Optional<Heard> heard(String nodeId) {
         return known(nodeId)
                 .map(known -> new Heard(
                         known.status().process(), nowMs() - known.answeredMs(), known.answeredMs() < askedMs.get()));
     }
 
-    /** The newest data format that a node can read, by its last answer; 0 when it has not answered. */
+    /** The newest data format that a node can read, by its last response; 0 when it has not responded. */
     public int dataFormat(String nodeId) {
         return known(nodeId)
                 .map(known -> Math.max(1, known.status().dataFormat()))

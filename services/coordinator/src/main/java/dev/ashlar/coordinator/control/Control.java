@@ -45,10 +45,10 @@ import dev.ashlar.raft.GroupStatus;
  * Controller of the cluster, active on the leading coordinator.
  *
  * <ol>
- *   <li>It answers stores only while it holds the lease. Its state is then the newest, so the incarnation that it
- *       accepts is the highest (S5). A coordinator without the lease answers {@code no_leader}.
- *   <li>A registration is answered once it is committed. A heartbeat is answered from memory and writes nothing to the
- *       log. The answer contains the view of the cluster only if the store does not have the current one ({@link
+ *   <li>It serves stores only while it holds the lease. Its state is then the newest, so the incarnation that it
+ *       accepts is the highest (S5). A coordinator without the lease responds with {@code no_leader}.
+ *   <li>A registration is acknowledged once it is committed. A heartbeat is served from memory and writes nothing to the
+ *       log. The response contains the view of the cluster only if the store does not have the current one ({@link
  *       NumberedView}).
  *   <li>Each {@link #tick} decides from the newest state. While proposals are pending, it does nothing.
  *   <li>A new term starts without observations.
@@ -139,7 +139,7 @@ public final class Control {
     }
 
     /**
-     * Processes a validated heartbeat. The answer contains the store's orders and, if it has changed, the view of the
+     * Processes a validated heartbeat. The response contains the store's orders and, if it has changed, the view of the
      * cluster.
      */
     public HeartbeatResponse heartbeat(HeartbeatRequest beat) {
@@ -198,7 +198,7 @@ public final class Control {
     }
 
     /**
-     * Answers the request of a store process to stop. A process that has been replaced, by a newer one or by another
+     * Responds to the request of a store process to stop. A process that has been replaced, by a newer one or by another
      * disk, may always stop.
      */
     public GateAnswer requestStop(String name, StopRequest process) {
@@ -380,7 +380,7 @@ public final class Control {
                 : Optional.empty();
     }
 
-    /** Records which coordinators have become silent or answer again, when this one leads. */
+    /** Records which coordinators have become silent or respond again, when this one leads. */
     public void coordinatorsSilent(List<String> names) {
         session().filter(leading -> group.state().initialized()).ifPresent(leading -> {
             for (String name : leading.changed(names)) {

@@ -20,7 +20,7 @@ import dev.ashlar.coordinator.state.ShardChange;
 import dev.ashlar.coordinator.state.ShardRecord;
 
 /**
- * Orders for a store. Each heartbeat answer repeats them until the store's reports show that they are done.
+ * Orders for a store. Each heartbeat response repeats them until the store's reports show that they are done.
  *
  * <ol>
  *   <li>{@code create_replica}: the map assigns a replica to the store that was never reported and is not being

@@ -27,7 +27,7 @@ import dev.ashlar.coordinator.stop.StoreStop.Question;
  *       either silent or back.
  *   <li>When all stores are gone, the leading coordinator stops after the others, or {@link #COORDINATOR_STOPS_MS} after
  *       its first request. If it went first, the last one would have nobody to ask.
- *   <li>Processes that only wait to stop do not influence the answer to others, so two processes never wait for each
+ *   <li>Processes that only wait to stop do not influence the response to others, so two processes never wait for each
  *       other.
  * </ol>
  *
@@ -67,7 +67,7 @@ public final class Stops {
                 StoreStop.blockers(Question.GATE, state, observed, stopping(state), store, ANY_TIME, nowMs));
     }
 
-    /** Answers the request of a store process to stop. After a permission, the store counts as stopping. */
+    /** Responds to the request of a store process to stop. After a permission, the store counts as stopping. */
     public synchronized GateAnswer requestStop(ClusterState state, Observed observed, StoreRecord store, long nowMs) {
         if (confirmingSinceMs.remove(store.id()) != null) {
             stores.remove(store.id());

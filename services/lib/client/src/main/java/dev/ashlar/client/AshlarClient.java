@@ -71,12 +71,12 @@ public final class AshlarClient implements AutoCloseable {
             stale.max().ifPresent(limit -> query.put("max_staleness", limit.toMillis() + "ms"));
         }
         Call call = Call.get(Paths.key(key) + Paths.query(query));
-        Answer answer = consistency instanceof Consistency.Stale ? sender.send(call) : sender.read(call, key);
-        if (Problem.isNotFound(answer)) {
+        Answer response = consistency instanceof Consistency.Stale ? sender.send(call) : sender.read(call, key);
+        if (Problem.isNotFound(response)) {
             return Optional.empty();
         }
-        succeeded(answer);
-        return Optional.of(new Entry(key, answer.body(), answer.revision(), answer.header("Content-Type")));
+        succeeded(response);
+        return Optional.of(new Entry(key, response.body(), response.revision(), response.header("Content-Type")));
     }
 
     /**
@@ -84,11 +84,11 @@ public final class AshlarClient implements AutoCloseable {
      * key, or the stores are of a version that does not tell.
      */
     public Optional<Duration> timeToLive(String key) {
-        Answer answer = sender.read(Call.get(Paths.key(key)), key);
-        if (Problem.isNotFound(answer)) {
+        Answer response = sender.read(Call.get(Paths.key(key)), key);
+        if (Problem.isNotFound(response)) {
             return Optional.empty();
         }
-        String leftMs = succeeded(answer).header("Ashlar-Expires-In-Ms");
+        String leftMs = succeeded(response).header("Ashlar-Expires-In-Ms");
         return leftMs.matches("\\d{1,18}") ? Optional.of(Duration.ofMillis(Long.parseLong(leftMs))) : Optional.empty();
     }
 
@@ -111,13 +111,13 @@ public final class AshlarClient implements AutoCloseable {
                 .map(ttl -> Paths.query(Map.of("ttl", ttl.toMillis() + "ms")))
                 .orElse("");
         Map<String, String> headers = options.headers("put", true, true);
-        Answer answer =
+        Answer response =
                 succeeded(sender.write(new Call("PUT", Paths.key(key) + query, headers, Optional.of(value)), key));
-        JsonValue done = JsonValue.of(answer);
+        JsonValue done = JsonValue.of(response);
         return new Written(
                 key,
                 done.path("revision").asLong(),
-                answer.status() == 201,
+                response.status() == 201,
                 done.has("shard") ? done.path("shard").asInt() : sender.shardOf(key));
     }
 
@@ -132,11 +132,11 @@ public final class AshlarClient implements AutoCloseable {
      */
     public OptionalLong delete(String key, WriteOptions options) {
         Map<String, String> headers = options.headers("delete", true, false);
-        Answer answer = sender.write(new Call("DELETE", Paths.key(key), headers, Optional.empty()), key);
-        if (Problem.isNotFound(answer)) {
+        Answer response = sender.write(new Call("DELETE", Paths.key(key), headers, Optional.empty()), key);
+        if (Problem.isNotFound(response)) {
             return OptionalLong.empty();
         }
-        String revision = succeeded(answer).header("Ashlar-Revision");
+        String revision = succeeded(response).header("Ashlar-Revision");
         return OptionalLong.of(revision.matches("\\d{1,18}") ? Long.parseLong(revision) : 0);
     }
 
@@ -219,11 +219,11 @@ public final class AshlarClient implements AutoCloseable {
         return cursor.isEmpty() ? watch.awaitBegin(sender.connection().timeout().multipliedBy(2)) : watch;
     }
 
-    static Answer succeeded(Answer answer) {
-        if (!answer.ok()) {
-            throw Problem.of(answer);
+    static Answer succeeded(Answer response) {
+        if (!response.ok()) {
+            throw Problem.of(response);
         }
-        return answer;
+        return response;
     }
 
     private static TxnResult result(JsonValue done) {
@@ -254,7 +254,7 @@ public final class AshlarClient implements AutoCloseable {
                 done.path("revision").asLong());
     }
 
-    /** Ends what is under way. Watches, locks and leases have to be closed by themselves. */
+    /** Aborts the requests in flight. Watches, locks and leases must be closed separately. */
     @Override
     public void close() {
         sender.close();

@@ -41,12 +41,12 @@ public final class AshlarClientBuilder {
         return this;
     }
 
-    /** Believes the certificates of this PEM file alone, for https. */
+    /** Trusts the certificates of this PEM file alone, for https. */
     public AshlarClientBuilder authority(Path pem) {
         return trust(Tls.trusting(pem.toString()));
     }
 
-    /** Whom to believe for https, and what to show. */
+    /** The CAs to trust for https, and the client's certificate. */
     public AshlarClientBuilder trust(SSLContext context) {
         trust = Optional.of(context);
         return this;
@@ -80,7 +80,7 @@ public final class AshlarClientBuilder {
     }
 
     /**
-     * Whether leaders are asked directly, when they can be reached; true by itself. One question for the cluster more.
+     * Whether leaders are asked directly, when they can be reached; true by default. Costs a request for the shard map.
      */
     public AshlarClientBuilder toLeaders(boolean directly) {
         toLeaders = directly;

@@ -35,16 +35,16 @@ public final class Leases {
     public HeldLease grant(Duration ttl) {
         byte[] body = Utf8.bytes(JsonValue.line(Map.of("ttl", ttl.toMillis() + "ms")));
         long sentNanos = System.nanoTime();
-        Answer answer =
+        Answer response =
                 sender.send(new Call("POST", PATH, Sender.JSON, Optional.of(body)), ANY_KEY, Renewal.attemptLimit(ttl));
-        return held(AshlarClient.succeeded(answer), sentNanos);
+        return held(AshlarClient.succeeded(response), sentNanos);
     }
 
     /** Renews a lease that any process has granted; empty when it has ended. */
     public Optional<HeldLease> renew(String id) {
         long sentNanos = System.nanoTime();
         // The TTL is not known yet, and may be short.
-        return renew(id, Renewal.attemptLimit(Duration.ZERO)).map(answer -> held(answer, sentNanos));
+        return renew(id, Renewal.attemptLimit(Duration.ZERO)).map(response -> held(response, sentNanos));
     }
 
     Optional<Answer> renew(String id, Duration attemptLimit) {
@@ -60,8 +60,8 @@ public final class Leases {
 
     /** Ends a lease and deletes its keys. False when the lease had certainly ended before this call. */
     public boolean revoke(String id) {
-        Answer answer = sender.send(new Call("DELETE", path(id), Map.of(), Optional.empty()), ANY_KEY);
-        return found(answer).isPresent() || answer.perhapsDone();
+        Answer response = sender.send(new Call("DELETE", path(id), Map.of(), Optional.empty()), ANY_KEY);
+        return found(response).isPresent() || response.perhapsDone();
     }
 
     /** See {@link WriteOptions#lease(String)}. */
@@ -69,8 +69,8 @@ public final class Leases {
         String id = options.lease().orElseThrow();
         Call call = new Call("PUT", Paths.key(key) + "?lease=" + id, options.leasedHeaders(), Optional.of(value));
         try {
-            Answer answer = AshlarClient.succeeded(sender.send(call, key));
-            return new Written(key, JsonValue.of(answer).path("revision").asLong(), answer.status() == 201, 0);
+            Answer response = AshlarClient.succeeded(sender.send(call, key));
+            return new Written(key, JsonValue.of(response).path("revision").asLong(), response.status() == 201, 0);
         } catch (UnknownOutcomeException unknown) {
             Optional<Entry> stored = Optional.empty();
             try {
@@ -85,13 +85,13 @@ public final class Leases {
     }
 
     Optional<Entry> attached(String id, String key) {
-        Answer answer = sender.send(Call.get(Paths.key(key)), key);
-        return Problem.isNotFound(answer)
-                        || !AshlarClient.succeeded(answer)
+        Answer response = sender.send(Call.get(Paths.key(key)), key);
+        return Problem.isNotFound(response)
+                        || !AshlarClient.succeeded(response)
                                 .header("Ashlar-Lease")
                                 .equals(id)
                 ? Optional.empty()
-                : Optional.of(new Entry(key, answer.body(), answer.revision(), answer.header("Content-Type")));
+                : Optional.of(new Entry(key, response.body(), response.revision(), response.header("Content-Type")));
     }
 
     /** An ID with all 16 digits, as the stores write it. */
@@ -107,8 +107,8 @@ public final class Leases {
         return PATH + "/" + canonical(id);
     }
 
-    private HeldLease held(Answer answer, long sentNanos) {
-        LeaseState state = state(answer);
+    private HeldLease held(Answer response, long sentNanos) {
+        LeaseState state = state(response);
         HeldLease lease = new HeldLease(this, state.id(), state.ttl(), sentNanos);
         // The TTL counts from the first attempt. After retries, a renewal keeps the lease from looking lost.
         if (lease.left().compareTo(lease.ttl().dividedBy(2)) < 0) {
@@ -117,10 +117,10 @@ public final class Leases {
         return lease;
     }
 
-    private static LeaseState state(Answer answer) {
-        JsonValue lease = JsonValue.of(answer);
+    private static LeaseState state(Answer response) {
+        JsonValue lease = JsonValue.of(response);
         if (lease.path("ttl_ms").asLong() < 1) {
-            throw new AshlarException("not_understood", answer.status(), "a lease without a TTL.");
+            throw new AshlarException("not_understood", response.status(), "a lease without a TTL.");
         }
         List<String> keys = new ArrayList<>();
         lease.path("keys").forEach(key -> keys.add(key.asText()));
@@ -133,9 +133,9 @@ public final class Leases {
     }
 
     /** Empty only for {@code lease_not_found}: the 404 of a proxy or an older store says nothing about the lease. */
-    private static Optional<Answer> found(Answer answer) {
-        return !answer.ok() && Problem.of(answer).code().equals(ErrorCode.LEASE_NOT_FOUND.code())
+    private static Optional<Answer> found(Answer response) {
+        return !response.ok() && Problem.of(response).code().equals(ErrorCode.LEASE_NOT_FOUND.code())
                 ? Optional.empty()
-                : Optional.of(AshlarClient.succeeded(answer));
+                : Optional.of(AshlarClient.succeeded(response));
     }
 }

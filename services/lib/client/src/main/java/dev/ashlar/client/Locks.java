@@ -37,7 +37,7 @@ final class Locks {
     Optional<HeldLock> acquire(String name, String owner, Duration ttl, Duration wait) {
         LockRequests requests = new LockRequests(name, owner, ttl.toMillis() + "ms");
         AtomicLong sentNanos = new AtomicLong();
-        Answer answer = requests.await(wait, timeout, call -> {
+        Answer response = requests.await(wait, timeout, call -> {
             sentNanos.set(System.nanoTime());
             Answer waited = sender.send(call, name);
             if (!waited.ok() || System.nanoTime() - sentNanos.get() <= ttl.toNanos() / 3) {
@@ -46,8 +46,8 @@ final class Locks {
             sentNanos.set(System.nanoTime());
             return renewAfterWait(requests, ttl);
         });
-        return decided(answer).ok()
-                ? Optional.of(new HeldLock(this, new Fence(name, token(answer)), requests, ttl, sentNanos.get()))
+        return decided(response).ok()
+                ? Optional.of(new HeldLock(this, new Fence(name, token(response)), requests, ttl, sentNanos.get()))
                 : Optional.empty();
     }
 
@@ -64,24 +64,24 @@ final class Locks {
     }
 
     Optional<LockHolder> holder(String name) {
-        Answer answer = sender.send(Call.get(Paths.lock(name)), name);
-        if (Problem.isNotFound(answer)) {
+        Answer response = sender.send(Call.get(Paths.lock(name)), name);
+        if (Problem.isNotFound(response)) {
             return Optional.empty();
         }
-        if (!answer.ok()) {
-            throw Problem.of(answer);
+        if (!response.ok()) {
+            throw Problem.of(response);
         }
-        JsonValue holder = JsonValue.of(answer);
+        JsonValue holder = JsonValue.of(response);
         return Optional.of(new LockHolder(
                 holder.path("owner").asText(),
-                token(answer),
+                token(response),
                 Duration.ofMillis(holder.path("expires_in_ms").asLong())));
     }
 
     boolean renew(LockRequests requests, long token, Duration attemptLimit) {
-        Answer answer = decided(sender.send(requests.renew(), requests.name(), attemptLimit));
-        if (!answer.ok() || token(answer) == token) {
-            return answer.ok();
+        Answer response = decided(sender.send(requests.renew(), requests.name(), attemptLimit));
+        if (!response.ok() || token(response) == token) {
+            return response.ok();
         }
         try {
             sender.send(requests.release(), requests.name(), attemptLimit);
@@ -92,26 +92,26 @@ final class Locks {
     }
 
     boolean release(LockRequests requests, Renewal renewal) {
-        Answer answer = sender.send(requests.release(), requests.name());
-        if (answer.status() != NOT_FOUND && decided(answer).ok()) {
+        Answer response = sender.send(requests.release(), requests.name());
+        if (response.status() != NOT_FOUND && decided(response).ok()) {
             return true;
         }
         // If the TTL has not ended, the attempt without a response has released the lock.
-        return answer.perhapsDone() && renewal.left().compareTo(Duration.ZERO) > 0;
+        return response.perhapsDone() && renewal.left().compareTo(Duration.ZERO) > 0;
     }
 
     /** Throws unless the response is a success, or says that another owner holds the lock. */
-    private static Answer decided(Answer answer) {
-        if (!answer.ok() && answer.status() != LockRequests.LOCKED) {
-            throw Problem.of(answer);
+    private static Answer decided(Answer response) {
+        if (!response.ok() && response.status() != LockRequests.LOCKED) {
+            throw Problem.of(response);
         }
-        return answer;
+        return response;
     }
 
-    private static long token(Answer answer) {
-        JsonValue token = JsonValue.of(answer).path("fencing_token");
+    private static long token(Answer response) {
+        JsonValue token = JsonValue.of(response).path("fencing_token");
         if (token.asLong() < 1) {
-            throw new AshlarException("not_understood", answer.status(), "a lock without a token.");
+            throw new AshlarException("not_understood", response.status(), "a lock without a token.");
         }
         return token.asLong();
     }

@@ -23,7 +23,7 @@ import dev.ashlar.client.route.Leaders;
 final class Sender implements AutoCloseable {
     static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
-    /** Reads under way up to which all go to the leader, who needs no round trip to answer them. */
+    /** Reads in flight up to which all go to the leader, which needs no round trip to serve them. */
     static final int LEADER_READS_MAX = 8;
 
     private final AtomicInteger reads = new AtomicInteger();
@@ -62,12 +62,12 @@ final class Sender implements AutoCloseable {
         }
 
         @Override
-        public void answered(URI endpoint, Answer answer) {
-            route.answered(endpoint, answer);
+        public void answered(URI endpoint, Answer response) {
+            route.answered(endpoint, response);
         }
     }
 
-    /** A linearizable read of this key: to the leader, or to the voters in turn while many are under way. */
+    /** A linearizable read of this key: to the leader, or to the voters in turn while many are in flight. */
     Answer read(Call call, String key) {
         boolean isBusy = reads.incrementAndGet() > LEADER_READS_MAX;
         try {
@@ -79,7 +79,7 @@ final class Sender implements AutoCloseable {
 
     /** A put or deletion of this key, to the leader of its shard, perhaps with those of other threads. */
     Answer write(Call call, String key) {
-        // The answer of a batch does not tell the shard.
+        // The response of a batch does not tell the shard.
         return send(call, route(key), gather && shardOf(key) >= 0);
     }
 

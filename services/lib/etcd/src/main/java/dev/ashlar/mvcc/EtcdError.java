@@ -182,7 +182,7 @@ public enum EtcdError {
             return number;
         }
 
-        /** Status with which etcd's JSON gateway answers. */
+        /** Status with which etcd's JSON gateway responds. */
         public int httpStatus() {
             return httpStatus;
         }

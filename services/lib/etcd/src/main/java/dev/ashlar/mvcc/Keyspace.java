@@ -184,7 +184,7 @@ public class Keyspace {
 
     // ---- Reads
 
-    /** Makes long reads of a view fail once nobody waits for their answer. */
+    /** Makes long reads of a view fail once nobody waits for their response. */
     public Keyspace until(BooleanSupplier isAbandoned) {
         budget.stopWhen(isAbandoned);
         return this;
@@ -202,7 +202,7 @@ public class Keyspace {
         return this;
     }
 
-    /** Answers a range, or refuses it at a revision that cannot be read. */
+    /** Serves a range, or refuses it at a revision that cannot be read. */
     RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {
         check(request);
         return RangeRead.run(versions, budget, request);
@@ -229,7 +229,7 @@ public class Keyspace {
         return RangeRead.list(versions, cache, budget, request, counters.getRevision());
     }
 
-    /** Answers a range with its first keys; see {@link RangeRead#part}. */
+    /** Serves a range with its first keys; see {@link RangeRead#part}. */
     public Applied part(RangeRequest request) throws IOException {
         checkThatOpen();
         check(request);
@@ -285,8 +285,8 @@ public class Keyspace {
     }
 
     /**
-     * Checksum of the keys as they were at a revision. A compaction to that revision changes nothing in the answer, so
-     * clients can compare answers from before and after it.
+     * Checksum of the keys as they were at a revision. A compaction to that revision changes nothing in the response, so
+     * clients can compare responses from before and after it.
      */
     public Applied hash(HashKVRequest request) throws IOException {
         check(RangeRequest.newBuilder().setRevision(request.getRevision()).build());
@@ -310,7 +310,7 @@ public class Keyspace {
 
     private int hashAt(long revision) throws IOException {
         CRC32C checksum = new CRC32C();
-        // Clients take 0 for no answer, which no keys would have.
+        // Clients take 0 for a missing checksum, which no keys would have.
         checksum.update(1);
         RangeRequest.Builder rest = RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO);
         if (revision < counters.getRevision()) {

@@ -38,7 +38,7 @@ import dev.ashlar.common.dns.Names;
  * <ol>
  *   <li>{@code on}, or a file of tokens and {@code auto}: it asks.
  *   <li>{@code off}: it asks for none, and warns when it can be reached from other machines. With the files it shows
- *       the token of the processes all the same, so that those which ask for tokens already believe it: the step before
+ *       the token of the processes all the same, so that those which ask for tokens already trust it: the step before
  *       {@code on} in a cluster that must not stop.
  *   <li>{@code auto} without a file: it asks for none when it is bound to the loopback alone; else it does not start.
  *   <li>With settings that cannot be used no token is valid, until {@link #check} ends the start.
@@ -230,7 +230,7 @@ public final class Access implements AutoCloseable {
     /**
      * A request to another process of the cluster, {@linkplain #sign(RequestOptions) signed}, by the {@link PeerRules}.
      *
-     * <p>On an event loop. Other threads must {@link #exchange}: they could be too late for an answer that is there at
+     * <p>On an event loop. Other threads must {@link #exchange}: they could be too late for a response that is there at
      * once.
      *
      * @return fails when the other process cannot be reached, and when the client is closed
@@ -240,7 +240,7 @@ public final class Access implements AutoCloseable {
     }
 
     /**
-     * As {@link #request}, and sends it and reads the whole answer. Any thread.
+     * As {@link #request}, and sends it and reads the whole response. Any thread.
      *
      * @param body empty for none
      */

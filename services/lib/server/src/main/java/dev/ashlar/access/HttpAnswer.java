@@ -10,15 +10,15 @@ import io.vertx.core.http.HttpClientRequest;
 import dev.ashlar.access.peer.Responses;
 
 /**
- * What another process answered, with the whole body.
+ * The response of another process, with the whole body.
  *
- * <p>The body of an answer must be asked for before the event loop has read it, or it seems to be empty. So request,
- * answer and body are bound to each other on the event loop: the thread that asks may be any, and may be slow. A body
+ * <p>The body of a response must be asked for before the event loop has read it, or it seems to be empty. So request,
+ * response and body are bound to each other on the event loop: the thread that asks may be any, and may be slow. A body
  * that stops half way, as when the other machine is gone, fails after {@link #BODY_TIMEOUT_MS}: the timeout of a
- * request is for the head of its answer.
+ * request is for the head of its response.
  */
 public record HttpAnswer(int status, MultiMap headers, Buffer body) {
-    /** How long the body of an answer may take after its head, in milliseconds. */
+    /** How long the body of a response may take after its head, in milliseconds. */
     static final long BODY_TIMEOUT_MS = 10_000;
 
     /** Whether this is an error that does not come from an Ashlar process, and so leaves the outcome unknown. */
@@ -27,7 +27,7 @@ public record HttpAnswer(int status, MultiMap headers, Buffer body) {
     }
 
     /**
-     * Sends a request and reads the answer. Any thread.
+     * Sends a request and reads the response. Any thread.
      *
      * @param request as {@link io.vertx.core.http.HttpClient#request} gives it, which completes on an event loop
      * @param body empty for none

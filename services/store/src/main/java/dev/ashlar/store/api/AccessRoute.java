@@ -55,7 +55,7 @@ public class AccessRoute {
             // The keyspace checks the rights on a lease, as for etcd's API.
             .anyToken("POST", "/v1/leases")
             .anyToken("GET HEAD POST DELETE", "/v1/leases/{id}")
-            // The answer has the keyspaces that the token is for.
+            // The response has the keyspaces that the token is for.
             .anyToken("GET HEAD", "/v1/keyspaces")
             .admin("GET HEAD", "/v1/backup")
             .admin("PUT", "/v1/archive")
@@ -94,7 +94,7 @@ public class AccessRoute {
     }
 
     /**
-     * Why a request that has passed, and whose answer lasts, would be refused now. See {@link AccessFilter#refusalNow}.
+     * Why a request that has passed, and whose response lasts, would be refused now. See {@link AccessFilter#refusalNow}.
      */
     public Optional<ApiException> refusalNow(HttpServerRequest request, String path) {
         return filter.refusalNow(request, path);

@@ -16,7 +16,7 @@ public final class Headers {
     public static final CharSequence REVISION = HttpHeaders.createOptimized("Ashlar-Revision");
     public static final CharSequence SERVED_BY = HttpHeaders.createOptimized("Ashlar-Served-By");
     public static final CharSequence CONSISTENCY = HttpHeaders.createOptimized("Ashlar-Consistency");
-    /** On the answer of a key with a time to live: what is left of it, in milliseconds. */
+    /** On the response of a key with a time to live: what is left of it, in milliseconds. */
     public static final CharSequence EXPIRES_IN_MS = HttpHeaders.createOptimized("Ashlar-Expires-In-Ms");
     /** On the response for a key with a lease: the ID of the lease. */
     public static final CharSequence LEASE = HttpHeaders.createOptimized("Ashlar-Lease");

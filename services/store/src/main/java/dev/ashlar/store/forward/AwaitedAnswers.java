@@ -11,36 +11,36 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientRequest;
 
 /**
- * Requests of one event loop that other stores have not answered yet.
+ * Requests of one event loop that other stores have not responded to yet.
  *
- * <p>A store that is cut off or hangs answers nothing, while its connections look alive. Once its shard has another
- * leader, the store can only answer with what was decided before. It has {@link #GRACE_MS} to do so. Then the answer
- * counts as lost, and the connection is closed. A leader that hands over in order answers far sooner.
+ * <p>A store that is cut off or hangs never responds, while its connections look alive. Once its shard has another
+ * leader, the store can only respond with what was decided before. It has {@link #GRACE_MS} to do so. Then the response
+ * counts as lost, and the connection is closed. A leader that hands over in order responds far sooner.
  *
  * <p>A request that nobody waits for any more is aborted too, so that the other store stops working on it. That happens
  * only after a second: most requests end sooner by themselves, and keep their connection.
  *
- * <p>Not thread-safe: each event loop has an instance. No timer runs while no answer is awaited.
+ * <p>Not thread-safe: each event loop has an instance. No timer runs while no response is awaited.
  */
 final class AwaitedAnswers {
     private static final long CHECK_INTERVAL_MS = 100;
 
     /**
-     * Number of checks before an answer counts as lost. On an overloaded machine the checks are rarer, and the wait is
+     * Number of checks before a response counts as lost. On an overloaded machine the checks are rarer, and the wait is
      * longer.
      */
     private static final int CHECKS_MAX = 4;
 
-    /** Minimum time that a store has to answer after its shard has got another leader, in milliseconds. */
+    /** Minimum time that a store has to respond after its shard has got another leader, in milliseconds. */
     static final long GRACE_MS = CHECKS_MAX * CHECK_INTERVAL_MS;
 
-    /** Time without a sign of life, in nanoseconds, after which a store counts as silent. */
+    /** Time without any message, in nanoseconds, after which a store counts as silent. */
     private static final long SILENT_NANOS = 1_000_000_000;
 
     private final Vertx vertx;
     private final Leaders leaders;
     private final Set<Awaited> awaited = new LinkedHashSet<>();
-    /** Time of the last answer of each store. */
+    /** Time of the last response of each store. */
     private final Map<String, Long> answeredNanos = new HashMap<>();
     /** Time of the last failed connection to each store. */
     private final Map<String, Long> unreachableNanos = new HashMap<>();
@@ -63,7 +63,7 @@ final class AwaitedAnswers {
         return added;
     }
 
-    /** Removes a request, which was answered or has failed. */
+    /** Removes a request, which has a response or has failed. */
     void done(Awaited one, boolean answered) {
         awaited.remove(one);
         if (answered) {
@@ -87,7 +87,7 @@ final class AwaitedAnswers {
     }
 
     /**
-     * Whether a store seems to be down or to stand still: it could not be reached a moment ago, or has answered nothing since
+     * Whether a store seems to be down or to stand still: it could not be reached a moment ago, or has not responded since
      * a request that waits for long.
      */
     boolean isSilent(String address) {
@@ -101,7 +101,7 @@ final class AwaitedAnswers {
 
     /**
      * Whether a store has sent no response since a request that is older than one check interval, or that a proxy has
-     * just answered.
+     * just responded.
      */
     boolean isOverdue(String address) {
         long nowNanos = System.nanoTime();
@@ -149,7 +149,7 @@ final class AwaitedAnswers {
         scheduleCheck();
     }
 
-    /** Request without an answer; compared by identity. */
+    /** Request without a response; compared by identity. */
     static final class Awaited {
         private final HttpClientRequest request;
         private final int shard;

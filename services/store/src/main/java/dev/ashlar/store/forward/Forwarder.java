@@ -31,9 +31,9 @@ import dev.ashlar.store.config.StoreMemory;
  * Client for requests to other stores.
  *
  * <ol>
- *   <li>Every event loop has a client and connections of its own, so that a request and its answer never change
+ *   <li>Every event loop has a client and connections of its own, so that a request and its response never change
  *       threads.
- *   <li>Each connection carries one request at a time. A server answers pipelined requests one after the other, and
+ *   <li>Each connection carries one request at a time. A server handles pipelined requests one after the other, and
  *       writes that wait for each other's fsync would undo the batching.
  *   <li>The result is {@code NotSent} only when no byte can have left, or another cluster has refused the request.
  *       Every other failure is {@code Lost}. That includes a response that does not {@linkplain Responses come from a
@@ -99,7 +99,7 @@ public class Forwarder {
     /**
      * Sends a request and reports the result. The caller accounts for the memory of the response.
      *
-     * @param shard whose leader is to answer
+     * @param shard whose leader is to respond
      * @param address {@code host:port} of that leader
      * @param uri path and query as received
      * @param body null when there is none

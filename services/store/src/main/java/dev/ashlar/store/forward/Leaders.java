@@ -17,10 +17,10 @@ import dev.ashlar.store.replica.Replicas;
  *
  * <ol>
  *   <li>The local replica comes first, since it hears from its leader several times a second. If a voter knows no
- *       leader, an election is under way.
+ *       leader, an election is in progress.
  *   <li>Without a local replica, or with one that hears nothing (it has stopped, has not caught up yet, or was removed
- *       in the meantime), the last heartbeat's answer from a coordinator names the leader.
- *   <li>Without either, or while that leader answers nothing, any other store with a voter is asked: it leads, or
+ *       in the meantime), the last heartbeat's response from a coordinator names the leader.
+ *   <li>Without either, or while that leader is silent, any other store with a voter is asked: it leads, or
  *       knows the leader.
  * </ol>
  */
@@ -41,9 +41,9 @@ public class Leaders {
     }
 
     /**
-     * Like {@link #address(int)}, for a caller that knows which stores answer nothing.
+     * Like {@link #address(int)}, for a caller that knows which stores are silent.
      *
-     * @param silent whether the store at an address answers nothing
+     * @param silent whether the store at an address is silent
      */
     String address(int shard, Predicate<String> silent) {
         Replica local = replicas.of(shard);

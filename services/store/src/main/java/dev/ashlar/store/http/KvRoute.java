@@ -37,7 +37,7 @@ import dev.ashlar.store.watch.Feed;
 import dev.ashlar.store.watch.KeyspaceWatches;
 
 /**
- * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that {@link PlainRequests} has not answered. Only the access
+ * {@code /v1/kv/{key}}, also in a keyspace: every request for a key that {@link PlainRequests} has not served. Only the access
  * filter and the admission run before it.
  *
  * <ol>

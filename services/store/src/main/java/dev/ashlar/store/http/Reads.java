@@ -64,7 +64,7 @@ public class Reads {
         this.membership = membership;
     }
 
-    /** Answers from a replica that is as fresh as was asked for; what it throws is a fault of the disk. */
+    /** Responds from a replica that is as fresh as was asked for; what it throws is a fault of the disk. */
     interface Source {
         void answer(PendingRequest exchange, ReadOptions options, Replica replica) throws IOException;
     }
@@ -81,7 +81,7 @@ public class Reads {
         send(new Read(exchange, options, this::item, true));
     }
 
-    /** Reads something else of the exchange's shard, which the leader answers. On the event loop of the request. */
+    /** Reads something else of the exchange's shard, which the leader serves. On the event loop of the request. */
     void read(PendingRequest exchange, ReadOptions options, Source source) {
         send(new Read(exchange, options, source, false));
     }

@@ -19,9 +19,9 @@ import io.netty.handler.timeout.IdleStateHandler;
  *
  * <ol>
  *   <li>It finds where each request ends. A request that is not taken, or is given back, goes on to the decoder unchanged.
- *   <li>It offers a request only while no other one is under way, so answers keep their order.
+ *   <li>It offers a request only while no other one is in flight, so responses keep their order.
  *   <li>It leaves the connection for good at an {@linkplain RequestHead.NoHead#UNUSUAL unusual} request, and at a client that sends
- *       a request before it has read the last answer.
+ *       a request before it has read the last response.
  * </ol>
  *
  * <p>Belongs to the event loop of its connection.
@@ -33,7 +33,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
     private static final String ENCODER = "httpEncoder";
     private static final String IDLE = "idle";
 
-    /** Who may answer a request without the decoder. */
+    /** A handler that may serve a request without the decoder. */
     interface Taker {
         /** Whether to {@link #take} a request. */
         boolean wants(RequestHead head);
@@ -231,7 +231,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Observer of the answers that take the usual way. */
+    /** Observer of the responses that take the usual way. */
     private final class AnswerEnds extends ChannelOutboundHandlerAdapter {
         @Override
         public void write(ChannelHandlerContext own, Object message, ChannelPromise promise) {

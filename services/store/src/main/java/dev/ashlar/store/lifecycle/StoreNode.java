@@ -56,7 +56,7 @@ import dev.ashlar.store.replica.SyncLatency;
  *       replicas with the incarnation that the coordinator assigned.
  *   <li>Stop: serve until the other stores can spare this one ({@link SafeStop}) or, when the StatefulSet no longer
  *       includes this pod, until its replicas have moved away. Then report not ready, move every leadership away,
- *       answer the requests in flight, and close the Raft host.
+ *       finish the requests in flight, and close the Raft host.
  *   <li>Fault or fencing: log the reason, and exit with a code of its own.
  * </ol>
  */

@@ -50,7 +50,7 @@ public class ClusterMap {
         return view.state();
     }
 
-    /** The coordinators as the leading one knew them last; none before its first answer. */
+    /** The coordinators as the leading one knew them last; none before its first response. */
     public List<CoordinatorInfo> coordinators() {
         return coordinators;
     }
@@ -116,7 +116,7 @@ public class ClusterMap {
     }
 
     /**
-     * Takes the shard map and the addresses from a heartbeat's answer, unless the map is older than the known one. A
+     * Takes the shard map and the addresses from a heartbeat's response, unless the map is older than the known one. A
      * full disk is no failure (S9): the map serves from memory, and every further heartbeat tries again to write it.
      */
     void update(HeartbeatResponse response) {

@@ -28,9 +28,9 @@ import dev.ashlar.access.peer.Responses;
  * HTTP client for the leading coordinator.
  *
  * <ol>
- *   <li>A request goes first to the coordinator that answered last, then to every known one.
- *   <li>When a coordinator answers 503 and names the leader in {@code Ashlar-Leader}, that leader is next.
- *   <li>The coordinator that answers 200 is the first to be asked next time.
+ *   <li>A request goes first to the coordinator that responded last, then to every known one.
+ *   <li>When a coordinator responds with 503 and names the leader in {@code Ashlar-Leader}, that leader is next.
+ *   <li>The coordinator that responds with 200 is the first to be asked next time.
  *   <li>The response of a proxy or of another cluster counts as silence.
  * </ol>
  *
@@ -46,7 +46,7 @@ final class CoordinatorClient {
     private static final int UNAVAILABLE = 503;
     private static final Set<Integer> REFUSALS = Set.of(400, 404, CONFLICT);
 
-    /** Failure of a request that no coordinator could carry out; the message has the answer of each. */
+    /** Failure of a request that no coordinator could carry out; the message has the response of each. */
     static final class UnreachableException extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -73,7 +73,7 @@ final class CoordinatorClient {
         }
 
         /**
-         * Whether every coordinator was silent or answered with a server error, such as 503 without a leader. A retry
+         * Whether every coordinator was silent or responded with a server error, such as 503 without a leader. A retry
          * may help.
          */
         boolean isUnavailable() {
@@ -85,7 +85,7 @@ final class CoordinatorClient {
             return unanimous;
         }
 
-        /** Whether a coordinator refused the request: a retry would get the same answer. */
+        /** Whether a coordinator refused the request: a retry would get the same response. */
         boolean isRefused() {
             return refused;
         }
@@ -112,12 +112,12 @@ final class CoordinatorClient {
         this.access = access;
     }
 
-    /** Base URL of the coordinator that answered the last request; empty when none did. */
+    /** Base URL of the coordinator that responded to the last request; empty when none did. */
     String last() {
         return last;
     }
 
-    /** Whether any request so far may have been carried out although no clear answer came back. */
+    /** Whether any request so far may have been carried out although no clear response came back. */
     boolean isUncertain() {
         return uncertain;
     }

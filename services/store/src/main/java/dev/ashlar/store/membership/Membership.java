@@ -132,7 +132,7 @@ public class Membership {
         return running == null ? Registration.NONE : running.registration();
     }
 
-    /** Reports an event to the coordinators with every heartbeat until one is answered. */
+    /** Reports an event to the coordinators with every heartbeat until one is acknowledged. */
     public void report(StoreEvent event) {
         MembershipAgent running = agent;
         if (running != null) {
@@ -153,10 +153,10 @@ public class Membership {
         /** The replicas move to other stores. */
         record Granted() implements DecommissionResult {}
 
-        /** The coordinators refused, and a retry would get the same answer. */
+        /** The coordinators refused, and a retry would get the same response. */
         record Refused(String reason) implements DecommissionResult {}
 
-        /** No coordinator could answer; a retry may help. */
+        /** No coordinator could respond; a retry may help. */
         record Unanswered(String reason) implements DecommissionResult {}
     }
 
@@ -175,7 +175,7 @@ public class Membership {
 
     /**
      * Asks the coordinators once whether the other stores can spare this one. A refusal by all
-     * coordinators counts as a yes, since older versions do not know the question. Blocks for a few seconds at most.
+     * coordinators counts as a yes, since older versions do not know the request. Blocks for a few seconds at most.
      *
      * @param confirms see {@link StopRequest}
      */

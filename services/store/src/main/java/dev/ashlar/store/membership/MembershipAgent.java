@@ -33,10 +33,10 @@ import dev.ashlar.store.replica.Replicas;
  *       disk's data.
  *   <li>When the coordinators know that this disk is an older copy, its replicas do not run again:
  *       {@link OutdatedReplicas}.
- *   <li>Each heartbeat reports every replica, and its answer brings the map and orders.
- *   <li>The answer {@code fenced} means that a newer process has this name. The agent then tells its owner, which ends
+ *   <li>Each heartbeat reports every replica, and its response brings the map and orders.
+ *   <li>The response {@code fenced} means that a newer process has this name. The agent then tells its owner, which ends
  *       this process (S5).
- *   <li>While no coordinator answers, the store goes on serving and the agent keeps trying.
+ *   <li>While no coordinator responds, the store goes on serving and the agent keeps trying.
  * </ol>
  *
  * <p>The agent has a platform thread of its own, since it blocks and drives the engine's native code.
@@ -45,7 +45,7 @@ final class MembershipAgent implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(MembershipAgent.class);
     private static final long BACKOFF_MIN_MS = 100;
     private static final long BACKOFF_MAX_MS = 5_000;
-    /** Interval between heartbeats while the store is not ready: the answers bring what the store waits for. */
+    /** Interval between heartbeats while the store is not ready: the responses bring what the store waits for. */
     private static final long STARTING_BEAT_MS = 150;
     /**
      * How long the short interval applies after the first heartbeat. It would not speed up a longer start, and many
@@ -186,7 +186,7 @@ final class MembershipAgent implements AutoCloseable {
 
     /**
      * Whether this disk is an older copy, by the incarnations assigned to it. False when one of them may belong to an
-     * unanswered request of this very process.
+     * request of this very process whose response was lost.
      */
     private boolean isOlder(RegisterResponse response) {
         return !coordinators.isUncertain() && lastStart.isOlderThan(response.incarnationBefore());
@@ -203,7 +203,7 @@ final class MembershipAgent implements AutoCloseable {
     }
 
     /**
-     * Registers the store and returns the coordinator's answer. Returns {@code before} when no coordinator has been
+     * Registers the store and returns the coordinator's response. Returns {@code before} when no coordinator has been
      * reachable for {@link #aloneAfterMs}, and nothing when this agent is closed.
      */
     private Optional<RegisterResponse> awaitRegistration(Optional<RegisterResponse> before)

@@ -23,7 +23,7 @@ import dev.ashlar.store.replica.Replica;
  * <ol>
  *   <li>In one step a watch continues in all its shards, starting with the shard where the previous step had to end. So
  *       a shard with constant writes does not keep the watch from the other shards.
- *   <li>The latest events of the feed are in memory, local replicas answer at once, and other stores are asked for one
+ *   <li>The latest events of the feed are in memory, local replicas respond at once, and other stores are asked for one
  *       shard after the other. So a watch that is close to the feed catches up in all shards within one step, during
  *       which the feed stands still.
  * </ol>

@@ -57,7 +57,7 @@ public class Feed {
     private static final Logger LOG = Logger.getLogger(Feed.class);
     private static final long PAUSE_NANOS = 20_000_000;
     /**
-     * With many watches, the events of some milliseconds share one write to each watch. They are gathered for this time
+     * With many watches, the events of some milliseconds share one write to each watch. They are batched for this time
      * per watch, up to the maximum.
      */
     private static final long GATHER_NANOS_PER_WATCH = 66_000;

@@ -55,7 +55,7 @@ public class RowSource {
     }
 
     /**
-     * Reads rows after a revision. The local replica answers at once. The read fails when no store can be asked. Must
+     * Reads rows after a revision. The local replica responds at once. The read fails when no store can be asked. Must
      * be called on the feed's thread.
      */
     CompletableFuture<HistoryRows> read(int shard, long after, int bytesMax) {

@@ -6,13 +6,13 @@ import dev.ashlar.common.error.ErrorCode;
 public enum ExitCode {
     /** It was done. */
     OK(0),
-    /** The answer is no: no such key, or a check that is false. */
+    /** A negative result: no such key, or a check that is false. */
     NO(1),
     /** The command line is wrong; nothing was sent. */
     USAGE(2),
     /** The cluster (or this machine) refused; the message says why. */
     REFUSED(3),
-    /** Nobody answered, or nobody who could decide: the outcome of a write may be unknown, and the message says so. */
+    /** Nobody responded, or nobody who could decide: the outcome of a write may be unknown, and the message says so. */
     UNREACHABLE(4),
     /** The user's command is there and cannot be run, as shells say it. */
     NOT_EXECUTABLE(126),

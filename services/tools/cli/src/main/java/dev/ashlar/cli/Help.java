@@ -6,7 +6,7 @@ import dev.ashlar.common.syntax.Syntax;
 import dev.ashlar.common.syntax.Usage;
 import dev.ashlar.common.syntax.Words;
 
-/** What {@code ashlar help} prints, and the answer to a word that is no command. */
+/** What {@code ashlar help} prints, and the response to a word that is no command. */
 final class Help {
     /** Commands that a mistyped word may be taken for: none that deletes, replaces or moves anything. */
     private static final List<String> HARMLESS = List.of(

@@ -41,7 +41,7 @@ public final class Session {
     private final OutputFormat output;
     private final long timeoutMs;
     private final Optional<String> keyspace;
-    /** Read when it is needed: {@code ashlar context} mends a file that names a wrong one. */
+    /** Read when it is needed: {@code ashlar context} fixes a file that names a wrong one. */
     private Context context;
 
     /** @param usesKeyspace see {@link Command#usesKeyspace} */
@@ -252,7 +252,7 @@ public final class Session {
         return coordinatorsAt(addresses(cluster));
     }
 
-    /** Whether a coordinator gave this answer, as through a forwarded port. */
+    /** Whether a coordinator gave this response, as through a forwarded port. */
     private static boolean isOfCoordinator(ClusterView cluster) {
         return !cluster.source().isEmpty()
                 && cluster.coordinators().stream()
@@ -285,7 +285,7 @@ public final class Session {
         return ClusterJson.view(JsonValue.of(servers.ask(Call.get("/v1/cluster"))));
     }
 
-    /** Whether these servers belong to the cluster; false, too, when they do not answer. */
+    /** Whether these servers belong to the cluster; false, too, when they do not respond. */
     private static boolean isOf(ClusterView cluster, ApiClient servers) throws InterruptedException {
         try {
             return cluster(servers).clusterId().equals(cluster.clusterId());

@@ -13,7 +13,7 @@ import java.util.concurrent.CountDownLatch;
 
 import dev.ashlar.client.error.AshlarException;
 
-/** Sends one {@link Call} after another to the first of several servers that can answer it. Threads may share it. */
+/** Sends one {@link Call} after another to the first of several servers that can serve it. Threads may share it. */
 public final class ApiClient implements AutoCloseable {
     private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(10);
 
@@ -72,7 +72,7 @@ public final class ApiClient implements AutoCloseable {
         return new Call(call.method(), call.path(), headers, call.body());
     }
 
-    /** The answer, or an {@link AshlarException} that says what went wrong when it is not a success. */
+    /** The response, or an {@link AshlarException} that says what went wrong when it is not a success. */
     public Answer ask(Call call) throws InterruptedException {
         return ask(call, Route.inOrder(connection.endpoints()));
     }
@@ -86,7 +86,7 @@ public final class ApiClient implements AutoCloseable {
         return answer;
     }
 
-    /** The answer, whatever its status; throws when nobody was there, or the outcome of a write is unknown. */
+    /** The response, whatever its status; throws when nobody was there, or the outcome of a write is unknown. */
     public Answer send(Call call) throws InterruptedException {
         return send(call, Route.inOrder(connection.endpoints()));
     }
@@ -121,7 +121,7 @@ public final class ApiClient implements AutoCloseable {
     }
 
     /**
-     * The body of an answer as it comes, from the first endpoint that gives it; an {@link AshlarException} otherwise.
+     * The body of a response as it comes, from the first endpoint that gives it; an {@link AshlarException} otherwise.
      * To be closed. A body that breaks off ends with an {@link IOException}: it is not asked for again.
      */
     public InputStream stream(String path) throws InterruptedException {
@@ -147,7 +147,7 @@ public final class ApiClient implements AutoCloseable {
         throw refused.map(Problem::of).orElseGet(failures::nobody);
     }
 
-    /** Breaks off what is under way. */
+    /** Aborts the requests in flight. */
     @Override
     public void close() {
         closed.countDown();

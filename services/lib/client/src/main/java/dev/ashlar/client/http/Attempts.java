@@ -26,8 +26,8 @@ import dev.ashlar.client.error.UnreachableException;
  *       not wait for anybody ends with the first round in which nobody could be reached, and every call when its client
  *       is closed.
  *   <li>A request whose token is refused is sent again if the token file has a new one.
- *   <li>Any other answer is the answer, with one exception (S4): a write of which a try broke off or was answered as
- *       unknown may have been applied. Then only an answer that holds for that try too tells the outcome; without one
+ *   <li>Any other response is final, with one exception (S4): a write of which a try broke off or was reported as
+ *       unknown may have been applied. Then only a response that holds for that try too tells the outcome; without one
  *       it is unknown, whatever a later try was told.
  * </ol>
  */

@@ -17,7 +17,7 @@ import dev.ashlar.common.error.ErrorCode;
  *
  * @param endpoints base URLs, in the order in which they are asked
  * @param token for {@code Authorization: Bearer}
- * @param trust whom to believe for https; empty for the authorities of the system
+ * @param trust the CAs to trust for https; empty for those of the system
  * @param timeout how long to try in all, for one call
  * @param keyspace keyspace of all calls for keys; empty for the keys of {@code /v1/kv}
  * @param tokenFile takes precedence over {@code token}

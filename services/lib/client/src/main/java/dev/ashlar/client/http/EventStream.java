@@ -73,7 +73,7 @@ public final class EventStream implements AutoCloseable {
     private volatile InputStream open = InputStream.nullInputStream();
     private volatile boolean closed;
 
-    /** @param connection its timeout is how long to try while nobody answers */
+    /** @param connection its timeout is how long to try while nobody responds */
     public EventStream(Connection connection, String path) {
         this.connection = connection;
         this.http = connection.newHttp();

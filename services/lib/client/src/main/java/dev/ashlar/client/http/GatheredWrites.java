@@ -22,9 +22,9 @@ import java.util.concurrent.TimeoutException;
  * Writes of single keys that threads make at the same moment, in one request.
  *
  * <ol>
- *   <li>While fewer than {@value #REQUESTS_MAX} requests with writes are under way to a server, a write is sent at once
+ *   <li>While fewer than {@value #REQUESTS_MAX} requests with writes are in flight to a server, a write is sent at once
  *       and alone. Those that come later wait, and share the next request when one of these has ended.
- *   <li>Each write gets the answer that it would have got alone, or the failure of the request. So whoever made it
+ *   <li>Each write gets the response that it would have got alone, or the failure of the request. So whoever made it
  *       repeats it as any other call: its Idempotency-Key is in the batch, too.
  *   <li>A write goes alone when no item of a batch can say it ({@link KeyWrite}), when it has waited for
  *       {@value #WAIT_MS_MAX} ms, and when the batch was refused as a whole.
@@ -33,7 +33,7 @@ import java.util.concurrent.TimeoutException;
  * <p>Threads share it.
  */
 final class GatheredWrites implements Transport {
-    /** With one, the server would be idle while answers travel. */
+    /** With one, the server would be idle while responses travel. */
     static final int REQUESTS_MAX = 4;
 
     private static final int ITEMS_MAX = 256;
@@ -207,7 +207,7 @@ final class GatheredWrites implements Transport {
             writes.forEach(one -> one.answer.complete(batchIsWrong ? Optional.empty() : Optional.of(answer)));
         }
 
-        /** The answer; empty when the write is to be sent alone. */
+        /** The response; empty when the write is to be sent alone. */
         Optional<Answer> await(Waiting write) throws IOException, InterruptedException {
             try {
                 return write.await(Math.min(left(write.endNanos).toNanos(), WAIT_MS_MAX * 1_000_000));

@@ -33,9 +33,9 @@ public record LockRequests(String name, String owner, String ttl) {
         while (true) {
             long leftMs =
                     Math.max(0, wait.minusNanos(System.nanoTime() - startNanos).toMillis());
-            Answer answer = exchange.send(acquire(Math.min(sliceMs, leftMs)));
-            if (answer.status() != LOCKED || leftMs <= sliceMs) {
-                return answer;
+            Answer response = exchange.send(acquire(Math.min(sliceMs, leftMs)));
+            if (response.status() != LOCKED || leftMs <= sliceMs) {
+                return response;
             }
         }
     }

@@ -63,7 +63,7 @@ final class OneSocket implements Transport {
     }
 
     /**
-     * A request on its way. The answer is read meanwhile: a server that refuses a request may answer before it has read
+     * A request on its way. The response is read meanwhile: a server that refuses a request may respond before it has read
      * all, and then read no more. Ends with the connection.
      */
     private static final class Writing extends Thread {
@@ -87,7 +87,7 @@ final class OneSocket implements Transport {
             }
         }
 
-        /** The answer; without one, the first thing that went wrong. */
+        /** The response; without one, the first thing that went wrong. */
         Answer answered(AnswerReader reader, URI endpoint, Call call) throws IOException {
             try {
                 return reader.read(endpoint, call);

@@ -18,10 +18,10 @@ public interface Route {
         return Optional.empty();
     }
 
-    /** There was no connection, it broke, or no answer came in time. */
+    /** There was no connection, it broke, or no response came in time. */
     default void failed(URI endpoint) {}
 
-    /** Whatever it answered. */
+    /** The endpoint has responded, with any status. */
     default void answered(URI endpoint, Answer answer) {}
 
     /** Always the same ones, in the same order. */

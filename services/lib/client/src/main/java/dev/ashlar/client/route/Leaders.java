@@ -30,10 +30,10 @@ import dev.ashlar.common.key.ShardHash;
  *       network cannot reach costs no call anything; it is tried again after 1 s, 2 s, 4 s, and so on up to every 30 s.
  *   <li>An advertised address counts only if it reports the cluster ID of the given endpoints. Behind a mapped port, or
  *       after a pod's address was reused, another cluster may listen there.
- *   <li>Signs that the map is wrong: another store served than the one asked; no connection, a broken one or no answer
- *       in time (then the address is not asked before it has answered the thread again); {@code no_leader} and
+ *   <li>Signs that the map is wrong: another store served than the one asked; no connection, a broken one or no response
+ *       in time (then the address is not asked before it has responded to the thread again); {@code no_leader} and
  *       {@code draining}.
- *   <li>The given endpoints follow the leader in each round, beginning with the one that answered last.
+ *   <li>The given endpoints follow the leader in each round, beginning with the one that responded last.
  * </ol>
  *
  * <p>Threads may share it.
@@ -63,7 +63,7 @@ public final class Leaders implements AutoCloseable {
     /** The map, with the base URL of each store and the voters of each shard. */
     private record Known(LeaderMap map, List<URI> urls, Map<Integer, List<Integer>> voters) {}
 
-    /** What is known of an address: it answers, or it failed so many times in a row and may be tried again then. */
+    /** What is known of an address: it responds, or it failed so many times in a row and may be tried again then. */
     private record Address(boolean answers, int failures, long againNanos) {
         static final Address ANSWERS = new Address(true, 0, 0);
 
@@ -94,7 +94,7 @@ public final class Leaders implements AutoCloseable {
         return new Way(Optional.of(now.urls.get(leader)), now.map.names().get(leader));
     }
 
-    /** The way of a read that any voter of the key's shard may answer. The voters take turns. */
+    /** The way of a read that any voter of the key's shard may serve. The voters take turns. */
     public Route toVoter(String key) {
         if (!spreads) {
             spreads = true;
@@ -107,7 +107,7 @@ public final class Leaders implements AutoCloseable {
         return voter >= 0 && serves(now.urls.get(voter)) ? new Way(Optional.of(now.urls.get(voter)), "") : to(key);
     }
 
-    /** Whether a store answers, and has not refused lately, as one does that is cut off from the others. */
+    /** Whether a store responds, and has not refused lately, as one does that is cut off from the others. */
     private boolean serves(URI url) {
         Long refused = refusedNanos.get(url);
         return answers(url)
@@ -125,7 +125,7 @@ public final class Leaders implements AutoCloseable {
         return connection.keyspace().isPresent() ? 0 : ShardHash.shardOf(key, shards);
     }
 
-    /** The way of a call that no single shard answers. */
+    /** The way of a call that no single shard serves. */
     public Route anywhere() {
         return new Way(Optional.empty(), "");
     }

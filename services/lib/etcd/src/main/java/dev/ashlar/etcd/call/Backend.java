@@ -28,13 +28,13 @@ public interface Backend {
     String VERSION = "3.6.0";
 
     /**
-     * Answers a call of {@link Method.By#LEADER}, whichever store leads the keys. The answer has its header. The leader
+     * Serves a call of {@link Method.By#LEADER}, whichever store leads the keys. The response has its header. The leader
      * checks the caller's login, where etcd's users have logins.
      */
     Future<ByteString> ask(Method method, Message request, Caller caller);
 
     /**
-     * The first keys of a range, about a mebibyte of them, whichever store leads the keys. The answer has its header and says
+     * The first keys of a range, about a mebibyte of them, whichever store leads the keys. The response has its header and says
      * whether there are more keys, but does not count them.
      */
     Future<RangeResponse> part(RangeRequest request, Caller caller);
@@ -51,7 +51,7 @@ public interface Backend {
     /** Returns the disk space of the keyspace's deleted versions on this store. */
     Future<Void> defragment();
 
-    /** Header for an answer of this store. */
+    /** Header for a response of this store. */
     ResponseHeader header(long revision);
 
     /** The state of this store, with the size and quota of the keyspace. It has no header and no alarms. */

@@ -41,7 +41,7 @@ final class FrameWriter {
     /** Bytes that the channel has, and that are not flushed yet. */
     private int writtenBytes;
 
-    /** Stream of the last gathered frame, if that is a DATA frame that may grow; otherwise 0. */
+    /** Stream of the last buffered frame, if that is a DATA frame that may grow; otherwise 0. */
     private int openStream;
     /** Position of that frame in {@link #bytes}. */
     private int openFrame;
@@ -199,7 +199,7 @@ final class FrameWriter {
         }
     }
 
-    /** Sends the gathered frames. */
+    /** Sends the buffered frames. */
     void flush() {
         writeGathered();
         if (writtenBytes > 0) {

@@ -40,7 +40,7 @@ import static io.netty.handler.codec.http2.Http2Error.REFUSED_STREAM;
  * <ol>
  *   <li>The connection gets new credit at once, and a stream when the {@link Budget} has room for its message. While many
  *       streams wait for room, new ones get a small initial window, so that thousands can wait in little memory.
- *   <li>Answers wait in their streams until the client has room for them ({@link Outbox}).
+ *   <li>Responses wait in their streams until the client has room for them ({@link Outbox}).
  *   <li>Nothing is read from a client that does not read. A client with too many streams is refused further ones.
  *   <li>Streams and partial frames count in the {@link ConnectionHeap}. A stream without room is refused.
  *   <li>Frames of streams that have ended are dropped: the client may have sent them before it knew.
@@ -62,7 +62,7 @@ final class Http2Connection extends ByteToMessageDecoder {
     static final int STREAMS_MAX = 10_000;
 
     static final int HEADERS_BYTES_MAX = 16 << 10;
-    /** Time for which a drained connection stays open after its last answer, unless the client closes it. */
+    /** Time for which a drained connection stays open after its last response, unless the client closes it. */
     static final long LINGER_MS = 1_000;
 
     /** Time in which a client may cancel {@link #STREAMS_MAX} streams. */
@@ -283,7 +283,7 @@ final class Http2Connection extends ByteToMessageDecoder {
 
     // ---- The end
 
-    /** Takes no more requests, and closes the connection after the last answer. */
+    /** Takes no more requests, and closes the connection after the last response. */
     void drain() {
         if (!isDraining) {
             isDraining = true;
@@ -323,7 +323,7 @@ final class Http2Connection extends ByteToMessageDecoder {
         }
     }
 
-    /** Closes a little later. A socket that is closed answers the client's next frame with a reset, and drops what it still had. */
+    /** Closes a little later. A socket that is closed responds to the client's next frame with a reset, and drops what it still had. */
     private void linger() {
         var unused = context.executor().schedule(() -> context.close(), LINGER_MS, TimeUnit.MILLISECONDS);
     }

@@ -18,7 +18,7 @@ import dev.ashlar.common.memory.Account;
 import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 
-/** A request of HTTP/2. Its answer may begin before its body has ended, and may have trailers. */
+/** A request of HTTP/2. Its response may begin before its body has ended, and may have trailers. */
 public final class Http2Stream implements Exchange {
     /** Unsent bytes from which the client has too much to read: of this stream, or of its whole connection. */
     private static final int FULL_BYTES = 64 << 10;
@@ -147,7 +147,7 @@ public final class Http2Stream implements Exchange {
         return origin;
     }
 
-    /** Completes at the end of the answer, too. */
+    /** Completes at the end of the response, too. */
     @Override
     public Future<Void> gone() {
         return gone.future();
@@ -247,7 +247,7 @@ public final class Http2Stream implements Exchange {
         }
     }
 
-    // ---- The answer
+    // ---- The response
 
     @Override
     public void answer(int status, String contentType, byte[] body) {
@@ -367,7 +367,7 @@ public final class Http2Stream implements Exchange {
         whenRead = task;
     }
 
-    /** Ends the answer with trailers, or with its only headers when it has not begun. */
+    /** Ends the response with trailers, or with its only headers when it has not begun. */
     public void end(HeaderBlock last) {
         if (!isEnded) {
             trailers = Optional.of(last);

@@ -60,7 +60,7 @@ public final class HttpPort {
                 .mapEmpty();
     }
 
-    /** Sends the clients of HTTP/2 elsewhere: their connections end with their last answer. The others end with the port. */
+    /** Sends the clients of HTTP/2 elsewhere: their connections end with their last response. The others end with the port. */
     public void drain() {
         isDraining = true;
         List.copyOf(connections).forEach(Http2Connection::drain);

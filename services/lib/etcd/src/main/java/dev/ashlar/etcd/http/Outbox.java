@@ -7,8 +7,8 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 
 /**
- * Flow control for the answers of a connection: its window, and the streams that wait for it. Waiting streams send one frame each
- * in turn, so a short answer does not stand behind a long one.
+ * Flow control for the responses of a connection: its window, and the streams that wait for it. Waiting streams send one frame each
+ * in turn, so a short response does not stand behind a long one.
  */
 final class Outbox {
     private final Channel channel;

@@ -340,7 +340,7 @@ final class Engine {
         log.failure().ifPresent(cause -> fail("cannot write the log: " + cause.getMessage(), cause));
     }
 
-    /** Stops the engine: from now on no message is sent and no request is answered. */
+    /** Stops the engine: from now on no message is sent and no request is served. */
     void fail(String reason, Throwable cause) {
         if (fault.isEmpty()) {
             LOG.error("The engine stops: {}", reason, cause);

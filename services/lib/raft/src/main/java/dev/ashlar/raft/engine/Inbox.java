@@ -35,7 +35,7 @@ import dev.ashlar.raft.wire.ReadIndex;
  *   <li>Passes an offered snapshot to {@link SnapshotFetcher} first, which holds it back until the files have arrived.
  *   <li>Removes the entries for which the disk has no space from a request, and passes on the rest (S9). A full
  *       backlog of the {@link Applier} has the same effect, and so has the limit of a {@link Witness}.
- *   <li>{@link FollowerReads} handles questions for the read index and their answers, and {@link LeaseRenewals} the
+ *   <li>{@link FollowerReads} handles requests for the read index and their responses, and {@link LeaseRenewals} the
  *       renewals.
  *   <li>MicroRaft handles every other message; its response echoes the send time of the message.
  * </ol>

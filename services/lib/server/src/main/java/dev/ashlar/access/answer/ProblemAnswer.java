@@ -30,7 +30,7 @@ public final class ProblemAnswer {
         return TYPE + code.code();
     }
 
-    /** The body. Also what a REST endpoint answers. */
+    /** The body. Also the response of a REST endpoint. */
     public static String body(ErrorCode code, String detail) {
         StringBuilder out = new StringBuilder(256);
         out.append("{\"type\":\"").append(type(code)).append("\",\"title\":");
@@ -56,7 +56,7 @@ public final class ProblemAnswer {
         return always ? Math.max(1, (problem.retryAfterMs() + 999) / 1000) : -1;
     }
 
-    /** Answers with a problem; does nothing when the request has been answered. */
+    /** Responds with a problem; does nothing when the request already has a response. */
     public static void send(HttpServerRequest request, ApiException problem) {
         send(request, problem, "");
     }
@@ -133,9 +133,9 @@ public final class ProblemAnswer {
     }
 
     /**
-     * To be called before a request is answered whose body nobody reads: what still comes is thrown away. Unless that
-     * is little, the connection ends with the answer, but not at once: that would reset it before the client has read
-     * the answer.
+     * To be called before the response to a request whose body nobody reads: what still comes is thrown away. Unless that
+     * is little, the connection ends with the response, but not at once: that would reset it before the client has read
+     * the response.
      */
     public static void discardBody(Vertx vertx, HttpServerRequest request) {
         if (request.isEnded()) {

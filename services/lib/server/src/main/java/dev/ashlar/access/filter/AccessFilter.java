@@ -267,7 +267,7 @@ public final class AccessFilter {
     }
 
     /**
-     * Asks once more, for an answer that lasts: why its request would be refused now, since its token is gone or
+     * Asks once more, for a response that lasts: why its request would be refused now, since its token is gone or
      * permits less. Empty when it would pass. On its event loop.
      *
      * @param path as it was checked when the request came
@@ -338,7 +338,7 @@ public final class AccessFilter {
         return new ApiException(ErrorCode.FORBIDDEN, "this needs " + need.words());
     }
 
-    /** Answers with a problem, whatever of the body has come. */
+    /** Responds with a problem, whatever of the body has come. */
     public static void refuse(RoutingContext routing, ApiException problem) {
         ProblemAnswer.discardBody(routing.vertx(), routing.request());
         ProblemAnswer.send(routing.request(), problem);

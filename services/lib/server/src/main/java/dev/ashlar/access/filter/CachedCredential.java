@@ -8,7 +8,7 @@ import dev.ashlar.access.token.Token;
 /**
  * What a connection has shown last and was accepted: a client shows the same with each request, and is hashed once.
  *
- * <p>Beside the requests under way, the only place where the text of a client's token is kept; it is gone with the
+ * <p>Beside the requests in flight, the only place where the text of a client's token is kept; it is gone with the
  * connection. Immutable.
  */
 final class CachedCredential {

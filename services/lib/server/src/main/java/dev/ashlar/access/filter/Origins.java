@@ -23,9 +23,9 @@ import dev.ashlar.common.error.ErrorCode;
  * Web pages that may use the API in a browser: those that this process serves, and those of the origins that its
  * settings name, by CORS.
  *
- * <p>A browser sends simple requests of any page anywhere, and only hides the answer. Where tokens are asked for that
+ * <p>A browser sends simple requests of any page anywhere, and only hides the response. Where tokens are asked for that
  * does no harm: no page has one. Without tokens, {@link #check} keeps a page that a developer happens to read from
- * changing the cluster on his machine. It believes what browsers say of a request, {@code Sec-Fetch-Site} or
+ * changing the cluster on his machine. It trusts what browsers say of a request, {@code Sec-Fetch-Site} or
  * {@code Origin}; other programs send neither. A page can lead its own name to 127.0.0.1, and has the origin of the API
  * then: connections within a machine must also ask for a name of it. Immutable.
  */
@@ -54,7 +54,7 @@ public final class Origins {
         return text.matches("https?://[a-z0-9.:\\[\\]-]+");
     }
 
-    /** Answers preflight requests, which show no token; to be called before the access filter becomes a route. */
+    /** Serves preflight requests, which show no token; to be called before the access filter becomes a route. */
     public void register(Router router) {
         if (permitted.isEmpty()) {
             return;

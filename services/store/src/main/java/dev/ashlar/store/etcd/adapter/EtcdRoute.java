@@ -47,8 +47,8 @@ import dev.ashlar.store.replica.Replicas;
 
 /**
  * {@code POST /internal/v1/etcd/{method}}: a request of etcd's API that another store has checked and sends to the leader.
- * The answer is the encoded message, or a status of 500 and above with the error's name in {@value #ERROR}. A store that
- * does not lead does nothing and answers {@code NO_LEADER}, with the address of the leader.
+ * The response is the encoded message, or a status of 500 and above with the error's name in {@value #ERROR}. A store that
+ * does not lead does nothing and responds with {@code NO_LEADER}, with the address of the leader.
  */
 @Singleton
 public class EtcdRoute {

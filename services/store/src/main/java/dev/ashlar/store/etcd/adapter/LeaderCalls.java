@@ -68,7 +68,7 @@ public class LeaderCalls {
         this.protocol = new EtcdProtocol(config.name());
     }
 
-    /** The encoded answer to a call of etcd's API. A follower serves reads of keys itself when it can. */
+    /** The encoded response to a call of etcd's API. A follower serves reads of keys itself when it can. */
     Future<ByteString> ask(int keyspace, Method method, Message request, Asker asker) {
         return send(new EtcdProtocol.Request(method.name(), keyspace, request, asker, () -> work.leading()
                 .or(() -> work.reading(request))

@@ -36,7 +36,7 @@ import dev.ashlar.store.replica.Replica;
 @Singleton
 class Snapshots {
     private static final Logger LOG = Logger.getLogger(Snapshots.class);
-    /** Limits for the snapshots under way. One keyspace never takes the last place. */
+    /** Limits for the snapshots in progress. One keyspace never takes the last slot. */
     private static final int STORE_MAX = 8;
 
     private static final int KEYSPACE_MAX = 2;
@@ -45,7 +45,7 @@ class Snapshots {
     private final ClusterMap map;
     private final Budget budget;
     private final String version;
-    /** The keyspace of each snapshot that is under way. Guarded by this. */
+    /** The keyspace of each snapshot in progress. Guarded by this. */
     private final List<Integer> underWay = new ArrayList<>();
 
     @Inject

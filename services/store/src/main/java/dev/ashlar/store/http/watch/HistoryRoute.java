@@ -27,7 +27,7 @@ import dev.ashlar.store.watch.RowSource;
 
 /**
  * {@code GET /internal/v1/shards/{id}/history?after=}: the history of a shard for a store that has no replica of it.
- * Any replica may answer: what it has applied is what every other one has or will have.
+ * Any replica may respond: what it has applied is what every other one has or will have.
  */
 @Singleton
 public class HistoryRoute {

@@ -27,10 +27,10 @@ public final class AshlarHttp implements Target {
     /**
      * A target with a name for reports.
      *
-     * @param endpoints stores to ask; with {@code toLeader} one that answers is enough, the others are learned
+     * @param endpoints stores to ask; with {@code toLeader} one that responds is enough, the others are learned
      * @param toLeader send each key to its shard's leader; else every store in turn, which forwards writes
      * @param token for {@code Authorization: Bearer}, or empty
-     * @param gather requests with puts that may be under way to one store: puts that come meanwhile share the next one,
+     * @param gather requests with puts that may be in flight to one store: puts that come meanwhile share the next one,
      *     as in the Java client. 0 gives each put a request of its own
      */
     public AshlarHttp(String name, List<InetSocketAddress> endpoints, boolean toLeader, String token, int gather) {

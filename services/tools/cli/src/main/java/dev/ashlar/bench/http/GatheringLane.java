@@ -13,7 +13,7 @@ import dev.ashlar.bench.load.Target;
 
 /**
  * One loop's puts, gathered as the Java client gathers them: a put is sent at once while few requests to its store are
- * under way; those that come meanwhile share the next request. Reads take the way of all other requests.
+ * in flight; those that come meanwhile share the next request. Reads take the way of all other requests.
  */
 final class GatheringLane implements Target.Lane {
     /** Most puts of one request. */
@@ -34,7 +34,7 @@ final class GatheringLane implements Target.Lane {
         private int underWay;
     }
 
-    /** @param requestsMax requests with puts that may be under way to one store */
+    /** @param requestsMax requests with puts that may be in flight to one store */
     GatheringLane(
             Loop loop,
             Target.Lane reads,

@@ -17,7 +17,7 @@ public final class Client {
     /** Index of the value in the {@link Payload}; only for writes. */
     public int value;
 
-    /** Which request of the operation is under way, 0 the first; more than one only for {@link Workload#LOCK}. */
+    /** Which request of the operation is in flight, 0 the first; more than one only for {@link Workload#LOCK}. */
     public int step;
 
     /** When the operation was handed to the lane, {@link System#nanoTime()}. */

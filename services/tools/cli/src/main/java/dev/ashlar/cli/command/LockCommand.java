@@ -126,11 +126,11 @@ public final class LockCommand implements Command {
     }
 
     private Integer tellHolder() throws InterruptedException {
-        Answer answer = root.stores().send(Call.get(Paths.lock(name)));
-        if (!answer.ok()) {
-            throw Problem.of(answer);
+        Answer response = root.stores().send(Call.get(Paths.lock(name)));
+        if (!response.ok()) {
+            throw Problem.of(response);
         }
-        JsonValue holder = JsonValue.of(answer);
+        JsonValue holder = JsonValue.of(response);
         root.terminal()
                 .out()
                 .println(
@@ -146,22 +146,22 @@ public final class LockCommand implements Command {
     }
 
     private Answer acquire(String who) throws InterruptedException {
-        Answer answer = new LockRequests(name, who, ttl)
+        Answer response = new LockRequests(name, who, ttl)
                 .await(
                         Duration.ofMillis(Durations.ms("--wait", wait)),
                         Duration.ofMillis(root.timeoutMs()),
                         root.stores()::send);
-        if (!answer.ok()) {
-            throw Problem.of(answer);
+        if (!response.ok()) {
+            throw Problem.of(response);
         }
-        return answer;
+        return response;
     }
 
     private void release(String who) throws InterruptedException {
-        Answer answer = root.stores().send(new LockRequests(name, who, ttl).release());
-        // When nobody holds it after a try without an answer, it was that try which released it.
-        if (!answer.ok() && !answer.perhapsDone()) {
-            throw Problem.of(answer);
+        Answer response = root.stores().send(new LockRequests(name, who, ttl).release());
+        // When nobody holds it after a try without a response, it was that try which released it.
+        if (!response.ok() && !response.perhapsDone()) {
+            throw Problem.of(response);
         }
     }
 

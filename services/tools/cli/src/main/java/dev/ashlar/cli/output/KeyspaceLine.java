@@ -17,7 +17,7 @@ public final class KeyspaceLine {
      * The number of keyspaces, the one that has used most of its quota, and those that are full; empty when there is none
      * beside {@code default}.
      *
-     * @param list answer of {@code GET /v1/keyspaces}
+     * @param list response of {@code GET /v1/keyspaces}
      */
     public static String of(JsonValue list) {
         int count = 0;
