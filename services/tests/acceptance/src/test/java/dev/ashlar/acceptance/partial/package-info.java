@@ -1,2 +1,2 @@
-/** The matrix of partial faults on real processes, which {@code docs/operations/partial-faults.md} describes. */
+/** The matrix of partial faults on real processes, which {@code docs/operations/health.md} describes. */
 package dev.ashlar.acceptance.partial;
