@@ -38,9 +38,7 @@ final class CommandQueue {
     /** Number of tenants at which the idle ones are forgotten. */
     private static final int TENANTS_MAX = 2 * Limits.SHARD_QUEUE_COMMANDS_MAX;
 
-    /** Number of tenants from which those without a command for {@link #UNUSED_NANOS} are forgotten: they may be deleted. */
-    private static final int TENANTS_KEPT = 64;
-
+    /** Time without a command after which a tenant is forgotten. */
     private static final long UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /** The client of an older command has been told of a timeout. */
@@ -89,7 +87,9 @@ final class CommandQueue {
     }
 
     private synchronized List<Command> add(Queued queued) {
-        forgetIdleTenants(queued.sinceNanos);
+        if (tenants.size() >= TENANTS_MAX) {
+            tenants.values().removeIf(TenantQueue::isIdle);
+        }
         TenantQueue tenant = tenants.computeIfAbsent(queued.command.tenant(), first -> new TenantQueue());
         tenant.add(queued);
         account(tenant, queued, 1);
@@ -103,11 +103,9 @@ final class CommandQueue {
         return isOverfull() ? shed(tenant) : List.of();
     }
 
-    /** Forgetting a tenant also forgives the time that it has used, so recent tenants stay while there is room. */
-    private void forgetIdleTenants(long nowNanos) {
-        if (tenants.size() >= TENANTS_MAX) {
-            tenants.values().removeIf(TenantQueue::isIdle);
-        } else if (tenants.size() >= TENANTS_KEPT && nowNanos >= nextSweepNanos) {
+    /** Forgets unused tenants, such as deleted ones. That also forgives the time that they have used, so recent ones stay. */
+    synchronized void forgetUnusedTenants(long nowNanos) {
+        if (nowNanos >= nextSweepNanos) {
             nextSweepNanos = nowNanos + UNUSED_NANOS;
             tenants.values().removeIf(tenant -> tenant.isIdle() && nowNanos - tenant.usedNanos >= UNUSED_NANOS);
         }

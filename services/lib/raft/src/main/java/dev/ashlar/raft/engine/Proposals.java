@@ -95,6 +95,11 @@ final class Proposals {
         queue.failAll(Command.Failure.NOT_LEADER);
     }
 
+    /** Must be called periodically in every role, since a former leader gets no commands. */
+    void forgetUnusedTenants() {
+        queue.forgetUnusedTenants(engine.now());
+    }
+
     /** Fails all queued commands because this replica has stopped for good. */
     void halted() {
         queue.failAll(Command.Failure.NOT_LEADER);

@@ -347,6 +347,7 @@ final class RaftReplica implements ReplicatedGroup, GroupState.Listener, Applier
      * degraded transfers the leadership.
      */
     void checkLeadership() {
+        proposals.forgetUnusedTenants();
         leadership.checkQuorum();
         if (witness.isPresent()
                 || !state.fileDamage().isEmpty()

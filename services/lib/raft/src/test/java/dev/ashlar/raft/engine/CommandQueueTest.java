@@ -67,9 +67,22 @@ class CommandQueueTest {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
             offer(tenant, "put", 1);
             assertThat(next()).containsExactly("put");
+            queue.forgetUnusedTenants(nowNanos);
         }
-
         assertThat(queue.tenantCount()).isBetween(60, 120);
+
+        queue.forgetUnusedTenants(nowNanos + TimeUnit.MINUTES.toNanos(1));
+
+        assertThat(queue.tenantCount()).isZero();
+    }
+
+    @Test
+    void aTenantWithACommandIsNotForgotten() {
+        offer(1, "put", 1);
+
+        queue.forgetUnusedTenants(nowNanos + TimeUnit.MINUTES.toNanos(2));
+
+        assertThat(queue.tenantCount()).isOne();
     }
 
     @Test
