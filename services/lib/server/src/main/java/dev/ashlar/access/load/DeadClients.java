@@ -37,6 +37,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Linux sends no keep-alives while data is unacknowledged, such as the heartbeat of a watch, and retransmits for 15 minutes
  *       instead. So the kernel's table of sockets is scanned for retransmissions without a response. {@code TCP_USER_TIMEOUT}
  *       is no alternative: the JDK cannot set it, and it also ends clients that merely do not read.
+ *   <li>Linux probes the closed window of a client that does not read, with pauses that grow to two minutes. Nothing else
+ *       reaches that client. One probe may be lost, so the client is dead after two probes without a response.
  * </ol>
  *
  * <p>One thread scans; any thread may ask.
@@ -50,7 +52,7 @@ final class DeadClients {
     private static final int IDLE_S = 30;
     private static final int PROBE_EVERY_S = 10;
 
-    /** Unacknowledged probes or retransmissions in a row that are more than ordinary packet loss. */
+    /** Unacknowledged keep-alives or retransmissions in a row that are more than ordinary packet loss. */
     private static final int ATTEMPTS = 3;
 
     /** An established socket: local port, remote address and port, retransmissions, unacknowledged probes. */
@@ -128,8 +130,9 @@ final class DeadClients {
     }
 
     private void note(Matcher row, Map<Socket, Silence> found) {
-        int attempts = HexFormat.fromHexDigits(row.group(4)) + Integer.parseInt(row.group(5));
-        if (attempts >= ATTEMPTS) {
+        int probes = Integer.parseInt(row.group(5));
+        int attempts = HexFormat.fromHexDigits(row.group(4)) + probes;
+        if (probes > 0 || attempts >= ATTEMPTS) {
             InetSocketAddress remote =
                     new InetSocketAddress(address(row.group(2)), HexFormat.fromHexDigits(row.group(3)));
             Socket socket = new Socket(HexFormat.fromHexDigits(row.group(1)), remote);

@@ -29,6 +29,8 @@ class DeadClientsTest {
     @CsvSource({
         "retransmissions,        0200007F,                         127.0.0.2, 6 7 9 10, false, true",
         "probes,                 0200007F,                         127.0.0.2, 3 4 5 5,  true,  true",
+        "a long closed window,   0200007F,                         127.0.0.2, 1 1 1 2,  true,  true",
+        "one lost probe,         0200007F,                         127.0.0.2, 1 1 1 1,  true,  false",
         "IPv4 on an IPv6 socket, 0000000000000000FFFF00000200007F, 127.0.0.2, 6 7 7 8,  false, true",
         "IPv6,                   00000000000000000000000001000000, ::1,       6 7 7 8,  false, true",
         "another client,         0300007F,                         127.0.0.2, 6 7 7 8,  false, false",
