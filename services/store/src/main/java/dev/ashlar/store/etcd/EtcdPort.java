@@ -101,8 +101,8 @@ public class EtcdPort {
         config.etcdClientCaFile().ifPresent(file -> askForCertificates(options, Path.of(file)));
         try {
             int loops = ConfigProvider.getConfig().getValue("quarkus.vertx.event-loops-pool-size", Integer.class);
-            EtcdServer.Settings settings =
-                    new EtcdServer.Settings(config.etcdProgressMs(), loops, origins(), recorder, budget);
+            EtcdServer.Settings settings = new EtcdServer.Settings(
+                    config.etcdProgressMs(), loops, origins(), access.peers()::isOtherCluster, recorder, budget);
             server = Optional.of(EtcdServer.open(vertx, options, backends, settings)
                     .toCompletionStage()
                     .toCompletableFuture()

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 
 import dev.ashlar.backup.archive.Archive;
 import dev.ashlar.client.http.Connection;
+import dev.ashlar.common.dns.NameCache;
 
 /** The archiver's process: a {@link Poller}, a {@link Shipper} and {@link Maintenance}, each on a thread of its own. */
 public final class Archiver {
@@ -26,7 +27,7 @@ public final class Archiver {
     /** Archives until the process gets a signal to end. Returns only after a failure, with its reason. */
     public static String run(Connection connection, Archive archive, ArchiverSettings settings, Consumer<String> log)
             throws IOException {
-        StoreClient stores = new StoreClient(connection);
+        StoreClient stores = new StoreClient(connection, NameCache::resolves);
         CutQueue cuts = new CutQueue();
         ArchiverState state = new ArchiverState();
         Notes polling = new Notes(log, "polling");

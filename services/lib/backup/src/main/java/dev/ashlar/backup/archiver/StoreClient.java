@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.URI;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,6 +32,7 @@ import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.route.LeaderMap;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ArchiveWarning;
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.error.ErrorCode;
 
 /**
@@ -55,9 +58,13 @@ final class StoreClient implements Source {
 
     private final Connection connection;
     private final ApiClient http;
+    private final Predicate<String> resolves;
     private final Map<Integer, URI> leaders = new ConcurrentHashMap<>();
     private final Map<URI, Long> silentSinceNanos = new ConcurrentHashMap<>();
     private volatile Map<Integer, List<URI>> replicas = Map.of();
+
+    /** The cluster that was discovered last; empty while any cluster is accepted. */
+    private volatile String followed = "";
 
     /** A response with another status than 200. */
     private static final class Refusal extends IOException {
@@ -71,11 +78,14 @@ final class StoreClient implements Source {
         /** The address of the leader, if the store has named one. */
         private final String leader;
 
-        Refusal(String message, int status, String code, String leader) {
+        private final boolean isOfOtherCluster;
+
+        Refusal(String message, int status, String code, HttpHeaders headers) {
             super(message);
             this.status = status;
             this.code = code;
-            this.leader = leader;
+            this.leader = headers.firstValue("Ashlar-Leader").orElse("");
+            this.isOfOtherCluster = headers.allValues(ClusterHeader.NAME).contains(ClusterHeader.OTHER);
         }
     }
 
@@ -84,15 +94,16 @@ final class StoreClient implements Source {
         T to(URI store) throws IOException;
     }
 
-    StoreClient(Connection connection) {
+    /** @param resolves whether a host name resolves now, without any cache */
+    StoreClient(Connection connection, Predicate<String> resolves) {
+        this.resolves = resolves;
         this.connection = connection;
         this.http = ApiClient.impatient(connection);
     }
 
     @Override
     public Cluster discover() throws IOException {
-        JsonValue view = JsonValue.parse(
-                first(connection.endpoints(), store -> get(store, "/v1/cluster", STATUS_MS), new ArrayList<>()));
+        JsonValue view = JsonValue.parse(first(connection.endpoints(), this::view, new ArrayList<>()));
         LeaderMap map = LeaderMap.parse(view);
         List<URI> stores = map.urls(connection);
         Map<Integer, List<URI>> found = new HashMap<>();
@@ -106,7 +117,21 @@ final class StoreClient implements Source {
         }
         replicas = found;
         silentSinceNanos.keySet().retainAll(stores);
+        followed = id;
         return new Cluster(id, shards);
+    }
+
+    /** Another cluster replaces the followed one only if DNS leads to it, and never at an address that was only kept. */
+    private byte[] view(URI store) throws IOException {
+        try {
+            return get(store, followed, "/v1/cluster", STATUS_MS);
+        } catch (Refusal refusal) {
+            if (!refusal.isOfOtherCluster || !resolves.test(store.getHost())) {
+                throw refusal;
+            }
+            followed = "";
+            return get(store, followed, "/v1/cluster", STATUS_MS);
+        }
     }
 
     @Override
@@ -115,7 +140,10 @@ final class StoreClient implements Source {
                 candidates(shard),
                 store -> {
                     Mark mark = Mark.decode(get(
-                            store, path(clusterId, shard, "marks") + "&now=" + System.currentTimeMillis(), MARK_MS));
+                            store,
+                            clusterId,
+                            path(clusterId, shard, "marks") + "&now=" + System.currentTimeMillis(),
+                            MARK_MS));
                     leaders.put(shard, store);
                     return mark;
                 },
@@ -127,7 +155,8 @@ final class StoreClient implements Source {
         String path = path(clusterId, shard, "entries") + "&after=" + after + "&until=" + until;
         List<IOException> failures = new ArrayList<>();
         try {
-            return first(candidates(shard), store -> EntryRun.decode(get(store, path, ENTRIES_MS)), failures);
+            return first(
+                    candidates(shard), store -> EntryRun.decode(get(store, clusterId, path, ENTRIES_MS)), failures);
         } catch (IOException failed) {
             long gone = failures.stream()
                     .filter(each -> each instanceof Refusal refusal && refusal.code.equals(ErrorCode.COMPACTED.code()))
@@ -145,7 +174,7 @@ final class StoreClient implements Source {
         String path = path(clusterId, shard, "checkpoints");
         return first(
                 candidates(shard),
-                store -> send(store, Call.get(path), CHECKPOINT_MS).body(),
+                store -> send(store, getOf(clusterId, path), CHECKPOINT_MS).body(),
                 new ArrayList<>());
     }
 
@@ -157,7 +186,8 @@ final class StoreClient implements Source {
     Optional<Duration> report(String clusterId, ArchiveStatus status) {
         String path = "/v1/archive?cluster=" + clusterId + "&from=" + status.fromMs() + "&to=" + status.toMs()
                 + "&gaps=" + status.gaps();
-        Map<String, String> headers = Map.of(ArchiveWarning.HEADER, String.join(",", status.warnings()));
+        Map<String, String> headers =
+                Map.of(ClusterHeader.NAME, clusterId, ArchiveWarning.HEADER, String.join(",", status.warnings()));
         List<Duration> ahead = new ArrayList<>();
         for (URI store : candidates(0)) {
             try {
@@ -233,8 +263,13 @@ final class StoreClient implements Source {
                         .anyMatch(CertificateException.class::isInstance);
     }
 
-    private byte[] get(URI store, String path, int timeoutMs) throws IOException {
-        return bytes(send(store, Call.get(path), timeoutMs));
+    private static Call getOf(String clusterId, String path) {
+        return new Call(
+                "GET", path, clusterId.isEmpty() ? Map.of() : Map.of(ClusterHeader.NAME, clusterId), Optional.empty());
+    }
+
+    private byte[] get(URI store, String clusterId, String path, int timeoutMs) throws IOException {
+        return bytes(send(store, getOf(clusterId, path), timeoutMs));
     }
 
     private static byte[] bytes(HttpResponse<InputStream> response) throws IOException {
@@ -256,7 +291,7 @@ final class StoreClient implements Source {
                                     .orElse(""),
                     response.statusCode(),
                     problem.map(json -> json.path("code").asText()).orElse(""),
-                    response.headers().firstValue("Ashlar-Leader").orElse(""));
+                    response.headers());
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the archiver is stopping");

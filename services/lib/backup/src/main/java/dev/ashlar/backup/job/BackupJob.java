@@ -1,6 +1,7 @@
 package dev.ashlar.backup.job;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,9 @@ import dev.ashlar.backup.file.StoredBackup;
 import dev.ashlar.backup.s3.Bucket;
 import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
+import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.disk.FreeSpace;
 
 /**
@@ -37,6 +40,8 @@ final class BackupJob {
 
     /** A volume with less free space than this counts as full after a failed write. */
     private static final long FULL_BYTES = 1 << 20;
+
+    private static final int VIEW_BYTES_MAX = 16 << 20;
 
     private final Path directory;
     private final JobSettings settings;
@@ -64,6 +69,7 @@ final class BackupJob {
         Path file = directory.resolve(StoredBackup.newName());
         Path part = Download.part(file);
         try (ApiClient stores = settings.stores()) {
+            clusterId(stores).ifPresent(id -> stores.addHeader(ClusterHeader.NAME, id));
             if (download(stores, part).shortcoming().isPresent()) {
                 return withoutKeys();
             }
@@ -74,6 +80,18 @@ final class BackupJob {
         long bytes = Files.size(file);
         System.out.println("backup: " + file + ", " + bytes + " bytes, " + deleteOld() + " older ones deleted");
         return copy();
+    }
+
+    /** Asks once. A backup does not depend on the status, and its download reports what is wrong with the stores. */
+    private static Optional<String> clusterId(ApiClient stores) throws InterruptedException {
+        try (InputStream view = stores.stream("/v1/cluster")) {
+            return Optional.of(JsonValue.parse(view.readNBytes(VIEW_BYTES_MAX))
+                            .path("cluster_id")
+                            .asText())
+                    .filter(id -> !id.isEmpty());
+        } catch (IOException | AshlarException unknown) {
+            return Optional.empty();
+        }
     }
 
     private Contents download(ApiClient stores, Path part) throws IOException, InterruptedException {

@@ -30,6 +30,7 @@ import dev.ashlar.backup.archive.Position;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.cluster.ArchiveWarning;
+import dev.ashlar.common.cluster.ClusterHeader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -43,6 +44,9 @@ class StoreClientTest {
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<Integer, Long> clocksAheadMs = new ConcurrentHashMap<>();
     private volatile String warnings;
+    private volatile String cluster = "c";
+    private volatile String named;
+    private boolean isDnsUp = true;
     private StoreClient client;
 
     private String address(int store) {
@@ -55,10 +59,19 @@ class StoreClientTest {
         for (int i = 0; i < 3; i++) {
             int store = i;
             stores.add(HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0));
-            stores.get(i).createContext("/v1/cluster", exchange -> FakeS3.send(exchange, 200, view()));
+            stores.get(i).createContext("/v1/cluster", exchange -> {
+                String wanted = exchange.getRequestHeaders().getFirst(ClusterHeader.NAME);
+                if (wanted == null || wanted.equals(cluster)) {
+                    FakeS3.send(exchange, 200, view());
+                } else {
+                    exchange.getResponseHeaders().set(ClusterHeader.NAME, ClusterHeader.OTHER);
+                    FakeS3.send(exchange, 503, "{}");
+                }
+            });
             stores.get(i).createContext("/v1/archive", exchange -> {
                 requests.add(store + " " + exchange.getRequestHeaders().getFirst("Authorization"));
                 exchange.getResponseHeaders().set("Ashlar-Leader", address(2));
+                named = exchange.getRequestHeaders().getFirst(ClusterHeader.NAME);
                 warnings = exchange.getRequestHeaders().getFirst(ArchiveWarning.HEADER);
                 if (clocksAheadMs.containsKey(store)) {
                     exchange.getResponseHeaders()
@@ -72,18 +85,20 @@ class StoreClientTest {
             });
             stores.get(i).start();
         }
-        client = new StoreClient(new Connection(
-                List.of(URI.create("http://" + address(0))),
-                Optional.of("secret"),
-                Optional.empty(),
-                Duration.ofSeconds(1)));
+        client = new StoreClient(
+                new Connection(
+                        List.of(URI.create("http://" + address(0))),
+                        Optional.of("secret"),
+                        Optional.empty(),
+                        Duration.ofSeconds(1)),
+                _ -> isDnsUp);
         assertThat(client.discover()).isEqualTo(new Source.Cluster("c", 1));
     }
 
     private String view() {
         List<Integer> all = List.of(0, 1, 2);
         return JsonValue.line(JsonValue.object(
-                "cluster_id", "c",
+                "cluster_id", cluster,
                 "stores",
                         all.stream()
                                 .map(i -> JsonValue.object("name", "s" + i, "disk_id", "d", "http_address", address(i)))
@@ -101,6 +116,28 @@ class StoreClientTest {
     @AfterEach
     void stop() {
         stores.forEach(store -> store.stop(0));
+    }
+
+    @Test
+    void anotherClusterIsFollowedOnlyWhileTheNameResolves() throws IOException {
+        isDnsUp = false;
+        assertThat(client.discover().id()).isEqualTo("c");
+
+        cluster = "new";
+        assertThatThrownBy(client::discover).hasMessageContaining("503");
+
+        isDnsUp = true;
+        assertThat(client.discover().id()).isEqualTo("new");
+    }
+
+    /** Another cluster checks this header before the token, whose refusal would end the archiver. */
+    @Test
+    void aRequestForDataNamesTheClusterInItsHeader() throws IOException {
+        statuses.put(0, 200);
+
+        client.mark("c", 0);
+
+        assertThat(named).isEqualTo("c");
     }
 
     @Test

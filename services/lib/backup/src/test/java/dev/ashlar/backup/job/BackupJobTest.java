@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
@@ -22,6 +23,7 @@ import dev.ashlar.backup.FakeS3;
 import dev.ashlar.backup.Samples;
 import dev.ashlar.backup.file.Contents;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.cluster.ClusterHeader;
 
 import static dev.ashlar.backup.Samples.item;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -149,6 +151,20 @@ class BackupJobTest {
 
             assertThat(s3.objects).hasSameSizeAs(files());
         }
+    }
+
+    @Test
+    void theDownloadNamesTheCluster() {
+        List<String> named = new CopyOnWriteArrayList<>();
+        store.createContext("/v1/cluster", exchange -> FakeS3.send(exchange, 200, "{\"cluster_id\":\"c\"}"));
+        store.removeContext("/v1/backup");
+        store.createContext("/v1/backup", exchange -> {
+            named.add(exchange.getRequestHeaders().getFirst(ClusterHeader.NAME));
+            FakeS3.send(exchange, 503, "{\"code\":\"no_leader\"}");
+        });
+
+        assertThat(run("admin", "7")).isEqualTo(3);
+        assertThat(named).containsExactly("c");
     }
 
     @Test

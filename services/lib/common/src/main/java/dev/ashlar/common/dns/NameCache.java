@@ -1,5 +1,7 @@
 package dev.ashlar.common.dns;
 
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.Security;
 
 /**
@@ -20,6 +22,9 @@ public final class NameCache {
     /** How long the JDK uses the last address of a name whose lookups fail, in seconds. */
     private static final int STALE_SECONDS = 24 * 3_600;
 
+    /** Bit mask of the letters whose case {@link #resolves} swaps next. */
+    private static int spelling = 1;
+
     private NameCache() {}
 
     /** Must be called once, before the first lookup of the process. */
@@ -34,5 +39,30 @@ public final class NameCache {
      */
     public static void keepLastAddresses() {
         Security.setProperty("networkaddress.cache.stale.ttl", Integer.toString(STALE_SECONDS));
+    }
+
+    /**
+     * Whether a name resolves without {@linkplain #keepLastAddresses a kept address}. Blocks.
+     *
+     * <p>The JDK has no call that bypasses or clears its cache. But the cache is case-sensitive and DNS is not, so this
+     * method looks up a new spelling. Each success uses one up, and five letters have 31: call it rarely.
+     */
+    public static synchronized boolean resolves(String name) {
+        StringBuilder spelled = new StringBuilder();
+        int swaps = spelling;
+        for (char c : name.toCharArray()) {
+            char swapped = Character.isUpperCase(c) ? Character.toLowerCase(c) : Character.toUpperCase(c);
+            spelled.append((swaps & 1) == 1 ? swapped : c);
+            if (swapped != c) {
+                swaps >>>= 1;
+            }
+        }
+        try {
+            var unused = InetAddress.getAllByName(spelled.toString());
+            spelling++;
+            return true;
+        } catch (UnknownHostException failed) {
+            return false;
+        }
     }
 }

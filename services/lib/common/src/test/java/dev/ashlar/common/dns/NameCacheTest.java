@@ -34,7 +34,8 @@ class NameCacheTest {
     /** The JDK reads its settings once, so this needs a new process. */
     @Test
     void aJobKeepsTheLastAddressOfANameThatNoLongerResolves(@TempDir Path directory) throws Exception {
-        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.7 store.test\n");
+        // Unlike DNS and the C library, the JDK's own hosts file is case-sensitive.
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.7 store.test Store.test\n");
 
         Process job = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -46,7 +47,7 @@ class NameCacheTest {
                 .start();
 
         assertThat(new String(job.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains("kept 127.0.0.7");
+                .contains("resolved before: true", "kept 127.0.0.7", "resolves now: false");
     }
 
     static final class Job {
@@ -56,10 +57,12 @@ class NameCacheTest {
             NameCache.shorten();
             NameCache.keepLastAddresses();
             var unused = InetAddress.getAllByName("store.test");
+            System.out.println("resolved before: " + NameCache.resolves("store.test"));
             Files.writeString(Path.of(System.getProperty("jdk.net.hosts.file")), "");
             // The JDK's cache has no clock that a test could advance.
             Thread.sleep(NameCache.FOUND_SECONDS * 1_000L + 100);
             System.out.println("kept " + InetAddress.getAllByName("store.test")[0].getHostAddress());
+            System.out.println("resolves now: " + NameCache.resolves("store.test"));
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.ashlar.etcd.server;
 
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +15,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.memory.Budget;
 import dev.ashlar.etcd.access.Rights;
 import dev.ashlar.etcd.call.Backend;
@@ -23,12 +25,15 @@ import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.http.Exchange;
 import dev.ashlar.etcd.http.Http2Stream;
 import dev.ashlar.etcd.http.HttpPort;
+import dev.ashlar.mvcc.EtcdError;
 
 /**
  * etcd's API on one port: gRPC, and JSON for everything else. Each event loop has a part of the connections, and everything
  * that belongs to them. The host name or the token of a request selects the keyspace.
  */
 public final class EtcdServer {
+    private static final String CLUSTER = ClusterHeader.NAME.toLowerCase(Locale.ROOT);
+
     private final Vertx vertx;
     private final List<Loop> loops = new CopyOnWriteArrayList<>();
     private String deployment = "";
@@ -43,9 +48,15 @@ public final class EtcdServer {
      * @param progressEveryMs how often watches that asked for it learn that nothing has happened
      * @param eventLoops number of event loops that serve the port
      * @param origins whether a request to the JSON gateway may pass, since it is not that of a foreign web page
+     * @param isOtherCluster whether a request with this {@link ClusterHeader} must be refused
      */
     public record Settings(
-            long progressEveryMs, int eventLoops, Predicate<Exchange> origins, CallListener listener, Budget budget) {}
+            long progressEveryMs,
+            int eventLoops,
+            Predicate<Exchange> origins,
+            Predicate<String> isOtherCluster,
+            CallListener listener,
+            Budget budget) {}
 
     /** Opens a port that serves every web page and records no calls. */
     static Future<EtcdServer> open(
@@ -54,7 +65,8 @@ public final class EtcdServer {
                 vertx,
                 options,
                 backends,
-                new Settings(progressEveryMs, eventLoops, any -> true, CallListener.NONE, Budget.ofHeap()));
+                new Settings(
+                        progressEveryMs, eventLoops, any -> true, any -> false, CallListener.NONE, Budget.ofHeap()));
     }
 
     /** Opens the port. */
@@ -126,11 +138,11 @@ public final class EtcdServer {
                 call(request, new JsonCodec(vertx, request, method.get(), settings.origins()));
             } else if (request.path().equals(MetricsPage.PATH)) {
                 Caller caller = Callers.of(request, request.gone());
-                held(request, backends.forPublicCall(caller))
+                keyspace(request, caller, true)
                         .onSuccess(backend -> MetricsPage.handle(request, caller, backend, settings.listener()))
                         .onFailure(cause -> Refusals.send(request, Refusals.exceptionOf(cause)));
             } else {
-                held(request, backends.forPublicCall(Callers.of(request, request.gone())))
+                keyspace(request, Callers.of(request, request.gone()), true)
                         .onSuccess(backend -> new Pages(backend).handle(request))
                         .onFailure(cause -> Refusals.send(request, Refusals.exceptionOf(cause)));
             }
@@ -139,7 +151,7 @@ public final class EtcdServer {
         private void call(Exchange request, Codec codec) {
             Call call = new Call(vertx, request, codec, settings.listener());
             if (call.start()) {
-                held(request, isPublic(call) ? backends.forPublicCall(call.caller()) : backends.of(call.caller()))
+                keyspace(request, call.caller(), isPublic(call))
                         .onComplete(backend -> serviceOf(backend).serve(call), call::fail);
             }
         }
@@ -150,8 +162,15 @@ public final class EtcdServer {
             return method == Method.MEMBER_LIST ? call.caller().isAnonymous() : !Rights.needsLogin(method.request());
         }
 
-        /** Keeps the body of a request until its keyspace is found. */
-        private static Future<Backend> held(Exchange request, Future<Backend> keyspace) {
+        /** Finds the keyspace of a request, and keeps its body until then. */
+        private Future<Backend> keyspace(Exchange request, Caller caller, boolean isPublic) {
+            Future<Backend> keyspace;
+            if (settings.isOtherCluster().test(request.header(CLUSTER))) {
+                keyspace = Future.failedFuture(
+                        EtcdError.LEADER_UNREACHABLE.exception("This store belongs to another cluster"));
+            } else {
+                keyspace = isPublic ? backends.forPublicCall(caller) : backends.of(caller);
+            }
             if (!keyspace.succeeded()) {
                 request.hold();
             }

@@ -77,6 +77,27 @@ class CallTest {
     }
 
     @Test
+    void aCallForAnotherClusterIsRefusedBeforeItIsExecuted() {
+        String put = "{\"key\": \"YQ==\"}";
+        long revision = backend.revision();
+
+        assertThat(client.json("/v3/kv/put", put, "Ashlar-Cluster", "foreign")
+                        .awaitEnd()
+                        .http())
+                .isEqualTo(503);
+        assertThat(client.grpc(PUT, "ashlar-cluster", "foreign")
+                        .finish(A_PUT)
+                        .awaitEnd()
+                        .message())
+                .contains("another cluster");
+        assertThat(backend.revision()).isEqualTo(revision);
+        assertThat(client.json("/v3/kv/put", put, "Ashlar-Cluster", "own")
+                        .awaitEnd()
+                        .http())
+                .isEqualTo(200);
+    }
+
+    @Test
     void onlyCallsThatRequireALeaderAreToldThatThereIsNone() throws Exception {
         Stream plain = client.grpc(WATCH).send(A_WATCH);
         Stream strict = client.grpc(WATCH, HAS_LEADER).send(A_WATCH);

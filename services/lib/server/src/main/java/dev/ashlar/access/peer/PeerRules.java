@@ -62,6 +62,12 @@ public final class PeerRules {
         }
     }
 
+    /** Whether a request names another cluster than that of this process; an empty id names none. */
+    public boolean isOtherCluster(String named) {
+        String own = named.isEmpty() ? "" : clusterId.get();
+        return !own.isEmpty() && !own.equals(named);
+    }
+
     /**
      * Checks the cluster that a received request names, and marks the response. A process without a cluster has no data
      * to protect, and must respond to the coordinators that it is about to join.
@@ -74,7 +80,7 @@ public final class PeerRules {
         if (own.isEmpty()) {
             return;
         }
-        if (!own.equals(named)) {
+        if (isOtherCluster(named)) {
             // Behind a Service, only a new connection can reach another pod.
             request.response()
                     .putHeader(CLUSTER, ClusterHeader.OTHER)
