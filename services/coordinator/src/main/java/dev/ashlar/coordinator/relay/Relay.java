@@ -31,10 +31,10 @@ import dev.ashlar.common.error.ErrorCode;
  *
  * <ol>
  *   <li>A process that cannot be reached has received nothing, so the next one is tried. Without one the failure is
- *       {@code no_leader}.
- *   <li>A request that was sent is never sent again. If its response is lost, a read fails with {@code no_leader}, and
- *       a write with {@code timeout}: its outcome is unknown. The {@linkplain Responses error of a proxy} counts as a
- *       lost response.
+ *       {@code no_leader}. The same holds for a process of another cluster, but a streamed body cannot be repeated.
+ *   <li>Any other request that was sent is never sent again. If its response is lost, a read fails with
+ *       {@code no_leader}, and a write with {@code timeout}: its outcome is unknown. The
+ *       {@linkplain Responses error of a proxy} counts as a lost response.
  *   <li>A streamed response that is aborted closes the client's connection, so that it cannot look complete.
  * </ol>
  *
@@ -53,7 +53,12 @@ public final class Relay {
      */
     public record Request(List<String> addresses, HttpMethod method, String uri, Consumer<MultiMap> headers) {}
 
-    private record Opened(String address, HttpClientRequest request) {}
+    /** @param index position of the address in its {@link Request} */
+    private record Opened(int index, String address, HttpClientRequest request) {
+        String foreignReason() {
+            return address + " belongs to another cluster";
+        }
+    }
 
     private final String peer;
     private final Access access;
@@ -68,11 +73,22 @@ public final class Relay {
 
     /** Sends a small request and reads the whole response. Fails with an {@link ApiException}. */
     public Future<HttpAnswer> exchange(Request request, Buffer body, long timeoutMs) {
-        return open(request, 0, timeoutMs, "none is up").compose(opened -> HttpAnswer.of(opened.request(), body)
+        return exchange(open(request, 0, timeoutMs, "none is up"), request, body, timeoutMs);
+    }
+
+    private Future<HttpAnswer> exchange(Future<Opened> opening, Request request, Buffer body, long timeoutMs) {
+        return opening.compose(opened -> HttpAnswer.of(opened.request(), body)
                 .compose(response -> response.isProxyError()
                         ? Relay.<HttpAnswer>proxyError(response.status())
                         : Future.succeededFuture(response))
-                .recover(cause -> Future.failedFuture(lost(opened, cause))));
+                .recover(cause -> Future.failedFuture(lost(opened, cause)))
+                .compose(response -> Responses.isOfOtherCluster(response.headers())
+                        ? exchange(
+                                open(request, opened.index() + 1, timeoutMs, opened.foreignReason()),
+                                request,
+                                body,
+                                timeoutMs)
+                        : Future.succeededFuture(response)));
     }
 
     /**
@@ -91,14 +107,34 @@ public final class Relay {
             // Read the body only when the other process is ready to take it.
             client.pause();
         }
-        open(request, 0, 0, "none is up")
-                .onFailure(unreachable -> refuse(client, (ApiException) unreachable))
+        stream(open(request, 0, 0, "none is up"), client, request, sendsBody, responseHeaders);
+    }
+
+    private void stream(
+            Future<Opened> opening,
+            HttpServerRequest client,
+            Request request,
+            boolean sendsBody,
+            BiConsumer<MultiMap, MultiMap> responseHeaders) {
+        opening.onFailure(unreachable -> refuse(client, (ApiException) unreachable))
                 .onSuccess(opened -> {
                     client.response().closeHandler(gone -> opened.request().reset());
                     (sendsBody
                                     ? opened.request().send(client)
                                     : opened.request().send())
-                            .compose(response -> respond(client, response, responseHeaders))
+                            .compose(response -> {
+                                if (!Responses.isOfOtherCluster(response.headers())) {
+                                    return respond(client, response, responseHeaders);
+                                }
+                                int next = sendsBody ? request.addresses().size() : opened.index() + 1;
+                                stream(
+                                        open(request, next, 0, opened.foreignReason()),
+                                        client,
+                                        request,
+                                        sendsBody,
+                                        responseHeaders);
+                                return Future.succeededFuture();
+                            })
                             .onFailure(cause -> refuse(client, lost(opened, cause)));
                 });
     }
@@ -133,7 +169,7 @@ public final class Relay {
                 .compose(
                         opened -> {
                             request.headers().accept(opened.headers());
-                            return Future.succeededFuture(new Opened(address, opened));
+                            return Future.succeededFuture(new Opened(next, address, opened));
                         },
                         unreachable -> open(request, next + 1, timeoutMs, address + ": " + unreachable.getMessage()));
     }

@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.HttpAnswer;
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.common.cluster.ClusterHeader;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 
@@ -107,6 +109,26 @@ class RelayTest {
     }
 
     @Test
+    void aProcessOfAnotherClusterCountsAsUnreachable() throws Exception {
+        String foreign = serveOtherCluster();
+        String own = serve(
+                request -> request.body().onSuccess(body -> request.response().end("own " + body)));
+
+        assertThat(exchange(HttpMethod.POST, foreign, own).body()).hasToString("own body");
+        assertThat(download(foreign, own)).isEqualTo("own ");
+        assertThat(stream(HttpMethod.DELETE, "", foreign, own)).isEqualTo("own ");
+        assertThat(download(foreign)).contains("no_leader", foreign, "another cluster", "Nothing was changed");
+    }
+
+    @Test
+    void aBodyThatWasStreamedToAnotherClusterIsNotSentAgain() throws Exception {
+        String own = serve(request -> request.response().end("own"));
+
+        assertThat(stream(HttpMethod.PUT, "value", serveOtherCluster(), own))
+                .contains("no_leader", "another cluster", "Nothing was changed");
+    }
+
+    @Test
     void aStreamThatBreaksOffDoesNotLookComplete() throws Exception {
         String whole = serve(request -> request.response().setChunked(true).end("all"));
         String broken = serve(
@@ -117,13 +139,28 @@ class RelayTest {
         assertThatThrownBy(() -> download(broken)).isInstanceOf(IOException.class);
     }
 
-    private String download(String peer) throws Exception {
+    private String serveOtherCluster() throws Exception {
+        return serve(request -> request.response()
+                .setStatusCode(503)
+                .putHeader(ClusterHeader.NAME, ClusterHeader.OTHER)
+                .end("foreign"));
+    }
+
+    private String download(String... peers) throws Exception {
+        return stream(HttpMethod.GET, "", peers);
+    }
+
+    private String stream(HttpMethod method, String body, String... peers) throws Exception {
         String front = serve(client -> relay.stream(
-                client, new Relay.Request(List.of(peer), HttpMethod.GET, "/", headers -> {}), false, (from, to) -> {}));
+                client,
+                new Relay.Request(List.of(peers), method, "/", headers -> {}),
+                !body.isEmpty(),
+                (from, to) -> {}));
         try (HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             return http.send(
                             HttpRequest.newBuilder(URI.create("http://" + front))
+                                    .method(method.name(), BodyPublishers.ofString(body))
                                     .build(),
                             BodyHandlers.ofString())
                     .body();
