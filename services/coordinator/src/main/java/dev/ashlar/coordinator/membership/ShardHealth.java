@@ -24,6 +24,9 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
     /** A voter that takes this long to store an entry is too late for the request that wrote it. */
     private static final long WRITE_TIMEOUT_MS = 10_000;
 
+    /** Silence towards the leader up to which a response is fresh. An idle follower can skip one Raft heartbeat. */
+    private static final long FRESH_SILENCE_MS = 500;
+
     /** The health of a voter or learner. While the shard has no leader, only the replica's own faults count. */
     public VoterHealth of(ReplicaRecord replica) {
         if (state.store(replica.store())
@@ -70,10 +73,14 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         return changedMs > nowMs - Timing.FRESH_MS ? VoterHealth.HEALTHY : health;
     }
 
-    /** Whether the replica's store has sent a heartbeat since a time, and its leader missed no response of it by then. */
+    /**
+     * Whether the replica has responded since a time, both to the coordinator and to its leader, and still responded at
+     * the leader's last report. That time can be long ago for an order that was withheld or is repeated.
+     */
     public boolean hasRespondedSince(ReplicaRecord replica, long sinceMs) {
         long silentMs = progress(replica).map(MemberProgress::silentMs).orElse(0L);
-        return running(replica).filter(seen -> seen.lastMs() >= sinceMs).isPresent()
+        return silentMs <= FRESH_SILENCE_MS
+                && running(replica).filter(seen -> seen.lastMs() >= sinceMs).isPresent()
                 && leaderReplica()
                         .flatMap(this::running)
                         .filter(leader -> leader.lastMs() - silentMs >= sinceMs)

@@ -111,7 +111,7 @@ public record VoterHealth(Grade grade, Cause cause, String reason) {
         if (alarms.contains(Alarms.DISK_SLOW)) {
             return new VoterHealth(isAtLeast(Grade.SLOW) ? Grade.SLOW : grade, Cause.DISK, "has a slow disk");
         }
-        return this;
+        return alarms.contains(Alarms.STATE_DAMAGED) ? withDamage() : this;
     }
 
     VoterHealth withDamage() {

@@ -19,9 +19,9 @@ import dev.ashlar.coordinator.state.StoreRecord;
  * when an order takes effect after its timeout.
  *
  * <ol>
- *   <li>A replica on a lost disk never votes again, so it is removed before anything else. So is a damaged voter
- *       that {@linkplain ShardFacts#isUrgentToRemove should not wait}.
- *   <li>The new replica is created, added as a learner, and catches up.
+ *   <li>A replica on a lost disk never votes again, so it is removed before anything else.
+ *   <li>The new replica is created, added as a learner, and catches up. Damaged voters that
+ *       {@linkplain ShardFacts#isUrgentToRemove should not wait} are removed during that copy.
  *   <li>A voter that is down is removed before the learner is promoted, so that the quorum never includes one more dead
  *       voter. A voter that is up is removed last, so that the shard never has fewer healthy voters than before.
  *       If the quorum rule permits only the other order, that order is taken.
@@ -77,17 +77,24 @@ sealed interface ChangeStep {
                     "the quorum needs the replica on " + removed.get().store().name());
         }
         return facts.members()
-                .map(members -> next(facts, members, added, removed, tookMs))
+                .map(members -> next(change, facts, members, added, removed, tookMs))
                 .orElseGet(() -> new At(change.step()));
     }
 
     private static ChangeStep next(
+            ShardChange change,
             ShardFacts facts,
             MembersSeen members,
             Optional<ReplicaRecord> added,
             Optional<ReplicaRecord> removed,
             long tookMs) {
-        if (removed.filter(voter -> facts.isLost(voter) || facts.isUrgentToRemove(voter))
+        // A spare store that does not act must not hold up an urgent removal.
+        boolean awaitsLearner =
+                added.filter(learner -> !members.names(learner.replica())).isPresent()
+                        && !change.step().equals(REMOVING)
+                        && tookMs < Timing.DOWN_AFTER_MS
+                        && facts.canCommit();
+        if (removed.filter(voter -> facts.isLost(voter) || (facts.isUrgentToRemove(voter) && !awaitsLearner))
                         .isPresent()
                 && members.names(removed.get().replica())) {
             return new At(REMOVING);
@@ -102,7 +109,12 @@ sealed interface ChangeStep {
                 return new At(ADDING);
             }
             if (!facts.isCaughtUp(learner)) {
-                return new At(CATCHING_UP);
+                // A change removes one voter. Repair removes the next one, and then continues with this learner.
+                return change.removes() != 0
+                                && removed.isEmpty()
+                                && facts.shard().voters().stream().anyMatch(facts::isUrgentToRemove)
+                        ? new Over(true, "the copy continues while another damaged replica is removed")
+                        : new At(CATCHING_UP);
             }
             return new At(
                     removed.filter(voter -> goesFirst(voter, learner, facts)).isPresent() ? REMOVING : PROMOTING);

@@ -136,7 +136,8 @@ public final class Repair {
         boolean hasSource =
                 shard.voters().stream().anyMatch(other -> facts.damage(other).isEmpty() && facts.storesEntries(other));
         boolean spareIsFull = shard.learners().stream().anyMatch(learner -> lacksDiskSpace(shard, learner));
-        if (!hasSource || facts.isUrgentToRemove(voter) || (spareIsFull && removal.isPresent())) {
+        boolean goesNow = facts.isUrgentToRemove(voter) && (!shard.learners().isEmpty() || !facts.canCommit());
+        if (!hasSource || goesNow || (spareIsFull && removal.isPresent())) {
             return removal;
         }
         return replace(ShardChange.REBUILD, facts, voter, reason).or(() -> removal);

@@ -141,13 +141,18 @@ final class ShardFacts {
     }
 
     /**
-     * Whether a damaged voter can go, and should not wait for its replacement: it serves wrong data, or the quorum
+     * Whether a damaged voter can go, and should not wait for the copy: it serves wrong data, or the quorum
      * depends on witnesses. Witnesses that reach their limit during the copy could not even commit their own removal.
      */
     boolean isUrgentToRemove(ReplicaRecord voter) {
         return damage(voter).isPresent()
                 && (observed.hasDiverged(shard.shard(), voter.replica()) || margin(shard.voters()) < 0)
                 && mayRemove(voter);
+    }
+
+    /** Whether the present voters can commit the addition of a learner. */
+    boolean canCommit() {
+        return keepsQuorum(shard.voters());
     }
 
     boolean storesEntries(ReplicaRecord replica) {

@@ -27,8 +27,8 @@ class GroupMembersTest {
     /**
      * Notation of members and answers: {@code a1} is coordinator a with disk 1; {@code c2+} asks to join, {@code c2!}
      * belongs to another cluster, a question mark does not answer. The leader is {@code a1}; replica numbers are
-     * derived from name and disk. Of those that answer, {@code ~} is silent to the leader, {@code _} stores entries late, and
-     * {@code #} has a full disk.
+     * derived from name and disk. Of those that answer, {@code ~} is silent to the leader, {@code _} stores entries late,
+     * {@code #} has a full disk, and {@code *} a damaged state.
      */
     @ParameterizedTest(name = "voters {0}, learner {1} with {2} entries, answers {3}: {4}")
     @CsvSource({
@@ -57,6 +57,10 @@ class GroupMembersTest {
         "a1 b1 c1, c2, 1000, a1 b1# c2+,       ''",
         "a1 b1 c1, c2, 1000, a1 b1_ c2+,       remove c1", // the group depends on b1 already
         "a1 b1 c1, d1, 1000, a1 b1# c1~ d1+,   ''",
+        "a1 b1,    c2, 1000, a1 b1 c2*+,       ''",
+        "a1 b1 c1, c2, 1000, a1 b1 c2*+,       ''",
+        "a1 b1,    c2, 1000, a1 b1* c2+,       promote c2",
+        "a1 b1 c1, c2, 1000, a1 b1* c2+,       remove c1", // b1 still stores entries
         // More coordinators.
         "a1 b1 c1, '', 0,    a1 b1 c1 d1+ e1+, add d1",
         "a1 b1 c1, d1, 1000, a1 b1 c1 d1+ e1+, promote d1",
@@ -133,8 +137,14 @@ class GroupMembersTest {
                 List.of("a.0000000000000001"),
                 1,
                 word.endsWith("+") || word.endsWith("!") ? replica(word) : 0,
-                new ProcessReport(
-                        "", 1, "serving", "", "", word.contains("#") ? List.of(Alarms.DISK_FULL) : List.of()));
+                new ProcessReport("", 1, "serving", "", "", alarms(word)));
+    }
+
+    private static List<String> alarms(String word) {
+        if (word.contains("*")) {
+            return List.of(Alarms.STATE_DAMAGED);
+        }
+        return word.contains("#") ? List.of(Alarms.DISK_FULL) : List.of();
     }
 
     private static long replica(String word) {

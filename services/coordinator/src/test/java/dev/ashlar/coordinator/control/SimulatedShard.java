@@ -34,6 +34,7 @@ final class SimulatedShard {
     long index;
     long leader;
     int term;
+    long copyMsMin;
     /** A real group uses new members before it commits them, so each of these orders would stop it. */
     final List<Order> ordersWithoutQuorum = new ArrayList<>();
 
@@ -108,7 +109,7 @@ final class SimulatedShard {
             if (copy.applied == 0
                     && copy.catchesUpAtMs == Long.MAX_VALUE
                     && member.kind().equals("learner")) {
-                copy.catchesUpAtMs = nowMs + random.nextInt(10_000);
+                copy.catchesUpAtMs = nowMs + copyMsMin + random.nextInt(10_000);
             }
             boolean follows = member.kind().equals("voter") || copy.applied > 0 || nowMs >= copy.catchesUpAtMs;
             if (follows && (isMajority(holders, members) || member.replica() == leader)) {

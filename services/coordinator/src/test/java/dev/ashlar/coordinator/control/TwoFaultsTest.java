@@ -62,6 +62,27 @@ class TwoFaultsTest {
     }
 
     @Test
+    void twoWitnessesAreRemovedAfterTheLearnerIsAddedAndBeforeALongCopyEnds() {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            SimulatedCluster cluster = withFaults(seed, 3, 4, Fault.DAMAGED, 0, Fault.DAMAGED);
+            SimulatedShard shard = cluster.group(0);
+            shard.copyMsMin = 120_000;
+
+            for (int second = 0; second < 60; second++) {
+                cluster.run(1, false);
+                int voters = SimulatedShard.voters(shard.members).size();
+                assertThat(voters == 3 || shard.members.size() > voters)
+                        .as("seed %d: %s", seed, shard.members)
+                        .isTrue();
+            }
+
+            assertThat(SimulatedShard.voters(shard.members)).as("seed %d", seed).hasSize(1);
+            cluster.run(300, false);
+            assertThat(shard.intactVoters()).as("seed %d", seed).hasSize(3);
+        }
+    }
+
+    @Test
     void aWitnessStaysUntilAStoreIsAdded() {
         for (int seed = 0; seed < SEEDS; seed++) {
             SimulatedCluster cluster = withFaults(seed, 3, 3, Fault.DEAD, seed % 8, Fault.DAMAGED);

@@ -194,15 +194,38 @@ class ChangesTablesTest {
                 .containsExactly("add_replica on b");
     }
 
-    @ParameterizedTest(name = "{0}: {1}")
-    @CsvSource({"a bad block, rebuild_replica", "its checksum at index 7 differs, remove_replica"})
-    void damagedVoterWaitsForASpareStoreUnlessItServesWrongData(String damage, String kind) {
+    @ParameterizedTest(name = "{0}; learner added: {1}, after {2} ms: {3}")
+    @CsvSource({
+        "a bad block,                     false, 10000, creating",
+        "a bad block,                     true,  0,     catching_up",
+        "its checksum at index 7 differs, false, 0,     creating",
+        "its checksum at index 7 differs, false, 10000, removing",
+        "its checksum at index 7 differs, true,  0,     removing",
+    })
+    void damagedVoterWaitsForTheLearnerAndUnlessItServesWrongDataForTheCopy(
+            String damage, boolean isAdded, long tookMs, String step) {
         ClusterState state = placed(withStores(1, 3, "a", "b", "c", "d"), "a b c");
+        Observed seen = withDamageOfB(steady(state, "a"), damage);
+        state = after(state, Repair.decide(state, seen, REPAIR_AFTER_MS, NOW, 1).getFirst());
+        ShardChange change = state.changeOf(0).orElseThrow();
+        assertThat(change.kind()).isEqualTo(ShardChange.REBUILD);
+        assertThat(change.removes()).isEqualTo(2);
+        if (isAdded) {
+            state = after(
+                    state, ReplicaCreation.decide(state, steady(state, "a"), 1).orElseThrow());
+        }
+        Observed observed = new Observed(
+                0,
+                seen.stores(),
+                seen.leaders(),
+                isAdded ? steady(state, "a").members() : seen.members(),
+                Map.of(change.order(), NOW - tookMs),
+                Map.of(),
+                Map.of(),
+                seen.damaged(),
+                Map.of());
 
-        assertThat(Repair.decide(state, withDamageOfB(steady(state, "a"), damage), REPAIR_AFTER_MS, NOW, 1))
-                .singleElement()
-                .hasFieldOrPropertyWithValue("kind", kind)
-                .hasFieldOrPropertyWithValue("removes", 2L);
+        assertThat(ChangeStep.of(change, state, observed, NOW)).isEqualTo(new ChangeStep.At(step));
     }
 
     @Test

@@ -52,6 +52,29 @@ class ShardFactsTest {
         assertThat(permitted).isEqualTo(removed);
     }
 
+    /** Voter b has responded since the step began, five seconds ago, and still counts as healthy. */
+    @ParameterizedTest
+    @CsvSource({"0, 1", "250, 1", "1000, 0", "2900, 0"})
+    void aDelayedRemovalCountsNoOldResponse(long silentMs, int orders) {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c"), "a b c");
+        state = Fixtures.after(
+                state, Repair.decide(state, observed(state, "c", ""), 0, NOW, 1).getFirst());
+
+        assertThat(StoreOrders.ordersFor(id("a"), state, observed(state, "c", "", silentMs), NOW))
+                .hasSize(orders);
+    }
+
+    /** A learner's addition that cannot commit would block the removal too. */
+    @ParameterizedTest
+    @CsvSource({"0, rebuild_replica", "20000, remove_replica"})
+    void aLearnerComesFirstOnlyIfTheShardCanCommit(long silentMs, String kind) {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c"), "a b");
+
+        assertThat(Repair.decide(state, observed(state, "b", "", silentMs), 0, NOW, 1))
+                .singleElement()
+                .hasFieldOrPropertyWithValue("kind", kind);
+    }
+
     @Test
     void aDamagedLearnerIsRemovedAndNotPromoted() {
         ClusterState two = placed(withStores(1, 3, "a", "b", "c"), "a b");
@@ -70,14 +93,20 @@ class ShardFactsTest {
 
     /** All members store the leader's entries. Damaged followers could not open their state, and send no report. */
     private static Observed observed(ClusterState state, String damaged, String slow) {
+        return observed(state, damaged, slow, 0);
+    }
+
+    /** @param silentMs for how long the leader has missed the responses of b */
+    private static Observed observed(ClusterState state, String damaged, String slow, long silentMs) {
         ShardRecord shard = state.shards().get(0);
         Observations observations = new Observations(0);
+        observations.refresh(state, NOW - 5_000);
         for (long at = NOW - 10_000; at <= NOW; at += 1_000) {
             for (StoreRecord store : state.presentStores()) {
                 String name = store.id().name();
                 List<ReplicaReport> reports = shard.on(store.id()).stream()
                         .filter(_ -> name.equals("a") || !damaged.contains(name))
-                        .map(replica -> report(shard, replica.replica()))
+                        .map(replica -> report(shard, replica.replica(), silentMs))
                         .toList();
                 List<ReplicaCheck> checks = shard.on(store.id()).stream()
                         .filter(_ -> damaged.contains(name))
@@ -110,11 +139,11 @@ class ShardFactsTest {
         return observations.snapshot();
     }
 
-    private static ReplicaReport report(ShardRecord shard, long replica) {
+    private static ReplicaReport report(ShardRecord shard, long replica, long silentMs) {
         long leader = shard.on(id("a")).orElseThrow().replica();
         var members = shard.replicas().stream().map(ReplicaRecord::info).toList();
         List<MemberProgress> progress = members.stream()
-                .map(member -> new MemberProgress(member.replica(), true, 0, 0))
+                .map(member -> new MemberProgress(member.replica(), true, member.replica() == 2 ? silentMs : 0, 0))
                 .toList();
         String role = replica == leader ? "leader" : "follower";
         return new ReplicaReport(
