@@ -2,9 +2,12 @@ package dev.ashlar.acceptance.documents;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +17,7 @@ import java.util.regex.Pattern;
  * comment of the class.
  *
  * <p>A list stands between the marks {@code <!-- StoreConfig -->} and {@code <!-- end -->}. The rest of the page is
- * written by hand.
+ * written by hand. A setting that the stores have with the same default is only named in the coordinators' list.
  */
 final class SettingsPage {
     private static final Pattern LIST = Pattern.compile("(<!-- (\\w+) -->\n).*?(<!-- end -->)", Pattern.DOTALL);
@@ -36,23 +39,33 @@ final class SettingsPage {
     /** The page with all lists regenerated from the classes. */
     static String refreshed(String page) throws IOException {
         StringBuilder refreshed = new StringBuilder();
+        Set<String> described = new HashSet<>();
         Matcher list = LIST.matcher(page);
         while (list.find()) {
             list.appendReplacement(
-                    refreshed, Matcher.quoteReplacement(list.group(1) + settings(list.group(2)) + list.group(3)));
+                    refreshed,
+                    Matcher.quoteReplacement(list.group(1) + settings(list.group(2), described) + list.group(3)));
         }
         return list.appendTail(refreshed).toString();
     }
 
-    private static String settings(String configurationClass) throws IOException {
+    private static String settings(String configurationClass, Set<String> described) throws IOException {
         String source = Files.readString(
                 Repository.files("services", "/" + configurationClass + ".java").getFirst());
         StringBuilder lines = new StringBuilder();
+        List<String> repeated = new ArrayList<>();
         for (MatchResult setting : SETTING.matcher(source).results().toList()) {
             String name =
                     "ASHLAR_" + setting.group(3).replaceAll("([A-Z])", "_$1").toUpperCase(Locale.ROOT);
             String value = setting.group(2) == null ? "" : " (default " + readable(name, setting.group(2)) + ")";
-            lines.append(wrapped("`" + name + "`" + value + ": " + text(setting.group(1))));
+            if (described.add(name + value)) {
+                lines.append(wrapped("`" + name + "`" + value + ": " + text(setting.group(1))));
+            } else {
+                repeated.add("`" + name + "`");
+            }
+        }
+        if (!repeated.isEmpty()) {
+            lines.append(wrapped("As for the stores: " + String.join(", ", repeated) + "."));
         }
         return lines.toString();
     }

@@ -32,7 +32,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The marked rows of the table of differences in {@code docs/etcd.md}. Each test sends the same requests to a new etcd 3.7,
+ * The marked differences in {@code docs/etcd.md}. Each test sends the same requests to a new etcd 3.7,
  * {@code ETCD}, and to a new keyspace.
  */
 @Tag("suites")
