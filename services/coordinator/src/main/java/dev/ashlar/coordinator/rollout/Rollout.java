@@ -100,6 +100,9 @@ final class Rollout {
                     ? unjudged()
                     : Plan.resting(status.at(Phase.HELD, Kind.RECREATED.step(), RECREATED, nowS));
         }
+        if (status.history().isReturn(set) && hasCurrentRevisionLostQuorum()) {
+            return unjudged();
+        }
         if (!superseded.isEmpty()) {
             return takeBack(
                     waiting(Kind.TAKING_BACK_EARLIER.step(), unreadyPod().orElse("")), superseded);
@@ -114,6 +117,15 @@ final class Rollout {
                 .findFirst()
                 .map(this::reject)
                 .orElseGet(() -> set.next().map(this::advance).orElseGet(this::finish));
+    }
+
+    /** No canary can pass without a quorum, and none has to protect one. */
+    private boolean hasCurrentRevisionLostQuorum() {
+        long down = set.pods().stream()
+                .filter(pod -> cluster.voters().contains(pod.name()))
+                .filter(pod -> set.isCurrent(pod) && pod.isDown() && !pod.hasLostNode())
+                .count();
+        return 2 * down >= cluster.voters().size();
     }
 
     private void observeHistory() {
@@ -170,11 +182,11 @@ final class Rollout {
                 : replace(canary, "");
     }
 
-    /** Whether the pod is an earlier canary that has not come back, so that its replacement costs no availability. */
+    /** Whether the pod is down after its take-back, or before a return. Its replacement costs no availability. */
     private boolean takesFix(Pod next) {
         return next.isDown()
                 && !next.hasLostNode()
-                && status.history().wasTakenBack(next)
+                && (status.history().wasTakenBack(next) || status.history().isReturn(set))
                 && setupObstacle().isEmpty();
     }
 

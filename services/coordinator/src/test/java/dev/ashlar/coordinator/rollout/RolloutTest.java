@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +279,32 @@ class RolloutTest {
 
         release(revision);
 
+        assertThat(set.status().phase()).isEqualTo(end);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            old   | 2     | false | COMPLETE | store-2 old, FOLLOWER, LEADER, store-1 old, ANY_ROLE, store-0 old
+            old   | 0 1 2 | false | COMPLETE | store-0 old, store-2 old, store-1 old
+            old   | 0 1   | false | COMPLETE | store-0 old, store-2 old, store-1 old
+            old   | 0     | false | HELD     | ''
+            old   | 1 2   | true  | HELD     | ''
+            other | 0 1 2 | false | HELD     | ''
+            """)
+    void podsThatAreDownTakeThePreviousRevisionIfThatCostsNoQuorum(
+            String revision, String down, boolean nodesAreLost, Phase end, String history) {
+        release("good");
+        set.history.clear();
+        Stream.of(down.split(" ")).map(Integer::valueOf).forEach(ordinal -> {
+            set.state(ordinal, "CrashLoopBackOff");
+            if (nodesAreLost) {
+                set.uidsOnLostNodes.add(set.pods.get(ordinal).uid());
+            }
+        });
+
+        release(revision);
+
+        assertThat(String.join(", ", set.history)).isEqualTo(history);
         assertThat(set.status().phase()).isEqualTo(end);
     }
 
