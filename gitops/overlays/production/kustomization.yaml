@@ -15,6 +15,7 @@ components: # in any order
   # - ../../production/s3
   # - ../../production/archiver
   # - ../../production/monitoring
+  # - ../../production/pull-secret
   # - ../../production/partition
   # - ../../production/stop
   # - ../../production/recover

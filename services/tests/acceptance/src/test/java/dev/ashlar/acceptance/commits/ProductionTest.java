@@ -83,6 +83,8 @@ class ProductionTest {
         List<String> components = List.of(
                 "production/tls",
                 "production/s3",
+                "production/pull-secret",
+                "components/backup/identity",
                 "components/openshift",
                 "components/tls/cert-manager",
                 "components/cluster-domain",
@@ -116,6 +118,10 @@ class ProductionTest {
             for (String id : List.of("CronJob/backup", "Job/restore", "Deployment/archiver")) {
                 assertThat(cluster.only(id).toString()).contains("ashlar-tls", "ashlar-s3", "backup-token");
             }
+            assertThat(workloads(cluster)).allSatisfy(workload -> {
+                JsonNode account = cluster.only("ServiceAccount/" + workload.findValue("serviceAccountName").asText());
+                assertThat(workload.toString() + account).contains("ashlar-pull");
+            });
             assertThat(workloads(cluster))
                     .hasSize(6)
                     .allMatch(workload -> workload.findValue("image").asText().endsWith(":1.10"));
