@@ -28,6 +28,7 @@ spec:
     - name: client
       image: $CLIENT_IMAGE
       command: [sh, -c, 'exec sleep 86400']
+      resources: {requests: {cpu: 100m}} # without a request, a busy node starves it
 Y
   k -n $client_namespace wait --for=condition=Ready pod/client --timeout=300s > /dev/null
   in_client 'touch /tmp/curlrc' # options of every request, such as a token
@@ -156,7 +157,8 @@ awk '$2 ~ /^20/ {print $1}' /tmp/$name.log > /tmp/$name.acked
 while read -r i; do printf 'url = "%s/%s"\noutput = "/tmp/%s.read.%s"\n' "$base" "$i" "$name" "$i"; done < /tmp/$name.acked > /tmp/$name.urls
 curl -s -K /tmp/curlrc -m 120 -K /tmp/$name.urls
 while read -r i; do
-  [ "$(cat /tmp/$name.read.$i 2> /dev/null)" = "v$i" ] && continue
+  # `read` fails if the file ends without a newline, as the value does. A process for each key would be slow.
+  [ -f /tmp/$name.read.$i ] && ! IFS= read -r value < /tmp/$name.read.$i && [ "$value" = "v$i" ] && continue
   tries=0 status=000
   while [ $tries -lt 60 ]; do # a shard may be electing its leader just now
     status=$(curl -s -K /tmp/curlrc -m 5 -o /tmp/$name.read.$i -w '%{http_code}' "$base/$i")

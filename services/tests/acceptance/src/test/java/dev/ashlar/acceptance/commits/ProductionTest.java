@@ -119,7 +119,8 @@ class ProductionTest {
                 assertThat(cluster.only(id).toString()).contains("ashlar-tls", "ashlar-s3", "backup-token");
             }
             assertThat(workloads(cluster)).allSatisfy(workload -> {
-                JsonNode account = cluster.only("ServiceAccount/" + workload.findValue("serviceAccountName").asText());
+                JsonNode account = cluster.only("ServiceAccount/"
+                        + workload.findValue("serviceAccountName").asText());
                 assertThat(workload.toString() + account).contains("ashlar-pull");
             });
             assertThat(workloads(cluster))
