@@ -33,8 +33,25 @@ recover() { # TIME [TIMELINE [EXCLUDE [DISK]]]
   else
     request_recovery "$at" "$timeline" "$exclude" "$disk" "$target"
   fi
-  again="$make recover AT=$at${timeline:+ TIMELINE=$timeline}${exclude:+ EXCLUDE=$exclude}${disk:+ DISK=$disk} again, which only waits"
-  await_recovery
+  again="$(recover_command "$@") again, which only waits"
+  await_recovery "$at" "$timeline" "$exclude" "$disk"
+}
+
+recover_command() { echo "$make recover AT=$1${2:+ TIMELINE=$2}${3:+ EXCLUDE=$3}${4:+ DISK=$4}"; }
+
+# Turns the option that a refusal of the Job recommends into commands of make.
+advise_recovery() { # REFUSAL TIME TIMELINE EXCLUDE DISK
+  local name
+  if [[ $1 == *--timeline* ]]; then
+    say "choose a timeline:"
+    while read -r name; do
+      echo "  $(recover_command "$2" "$name" "$4" "$5")"
+    done < <(grep -oE '[0-9a-f]{8}-[0-9]+' <<< "$1")
+  elif [[ $1 =~ --exclude-keyspaces\ ([-a-z0-9,]+) ]]; then
+    name=${BASH_REMATCH[1]}
+    say "to recover all other data:"
+    echo "  $(recover_command "$2" "$3" "$name" "$5")"
+  fi
 }
 
 refuse_recovery() {
@@ -135,7 +152,7 @@ withdraw_recovery() {
 }
 
 # The steps that delete disks are printed only for a Job that has succeeded.
-await_recovery() {
+await_recovery() { # TIME TIMELINE EXCLUDE DISK
   local job until=$((SECONDS + wait_s)) shown='' conditions line
   job=$(recovery_job) || exit
   if [ "$wait_s" = 0 ] || ! can_see_jobs; then
@@ -152,8 +169,7 @@ await_recovery() {
     if [[ " $conditions " == *' Failed '* ]]; then
       withdraw_recovery
       commit "Withdraw the failed recovery" "$line" 'recover withdrawn' "${recovery_files[@]}"
-      [[ $line != *--timeline* ]] || say "with make, name the timeline as TIMELINE=NAME"
-      [[ $line != *--exclude-keyspaces* ]] || say "with make, name the keyspaces as EXCLUDE=NAMES"
+      advise_recovery "$line" "$@"
       die "there is no backup of that time, so delete nothing. The cluster was not changed"
     fi
     [ $SECONDS -lt $until ] || die "not done after $wait_s s, so delete nothing yet. To continue: $again"

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 import dev.ashlar.backup.archive.Archive;
 import dev.ashlar.backup.archive.ArchiveException;
@@ -61,6 +62,13 @@ final class ArchiveCommand {
                         .shortcoming()
                         .ifPresent(what -> err.println("warning: the backup " + what));
             }
+        } catch (ArchiveException.Ambiguous ambiguous) {
+            if (arguments.isJob()) {
+                throw ambiguous; // bin/recover.sh prints the commands of make.
+            }
+            throw new ArchiveException(ambiguous.timelines().stream()
+                    .map(name -> arguments.commandFor(url, name))
+                    .collect(Collectors.joining(" or ", ambiguous.getMessage() + ": ", "")));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.ashlar.backup.job;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import dev.ashlar.backup.restore.CommandLines;
 import java.util.Optional;
 
 import dev.ashlar.backup.s3.S3Location;
@@ -107,6 +108,13 @@ public record RecoverArguments(
         }
         output.ifPresent(file -> words.add(file.toAbsolutePath().toString()));
         return words;
+    }
+
+    /** The same recovery from one timeline of an archive, as a command that a message can recommend. */
+    public String commandFor(String url, String timelineName) {
+        List<String> words = new ArrayList<>(List.of("recover"));
+        words.addAll(new RecoverArguments(List.of(url), false, at, Optional.of(timelineName), excluded, false, output).words());
+        return CommandLines.local(words);
     }
 
     /** Without a source, the archive is that of {@code ASHLAR_S3_URL}. */

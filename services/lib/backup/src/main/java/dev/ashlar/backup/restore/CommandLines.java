@@ -43,6 +43,11 @@ public record CommandLines(List<String> connection, String file) {
         return "`ashlar export --from " + quoted(file) + " | " + line("diff", "-") + "`";
     }
 
+    /** A command that needs no cluster. */
+    public static String local(List<String> words) {
+        return words.stream().map(CommandLines::quoted).collect(Collectors.joining(" ", "`ashlar ", "`"));
+    }
+
     String of(String... words) {
         return "`" + line(words) + "`";
     }

@@ -55,11 +55,12 @@ class ArchiveTest {
                 .output();
     }
 
-    private static void isRefused(ArchivedCluster archived, Object at, String... messages) throws IOException {
+    private static String isRefused(ArchivedCluster archived, Object at, String... messages) throws IOException {
         Ran ran = archived.recover(at);
         assertThat(ran.exit()).as(ran.output()).isEqualTo(3);
         assertThat(ran.output()).contains(messages);
         assertThat(archived.file().getParent()).isDirectoryNotContaining("glob:**/recover*");
+        return ran.output();
     }
 
     @Test
@@ -179,7 +180,13 @@ class ArchiveTest {
                     .distinct()
                     .toList();
             assertThat(timelines).hasSize(2);
-            isRefused(archived, "latest", "several timelines", "--timeline");
+            List<String> advice = ProxiedCluster.advice(isRefused(archived, "latest", "several timelines"));
+            assertThat(advice).zipSatisfy(timelines, (command, name) -> assertThat(command).contains("--timeline " + name));
+            // In a checkout, the command line runs the store's jar unless it is told otherwise.
+            String program = Boolean.getBoolean("ashlar.acceptance.native") ? " --native" : "";
+            Ran advised = AshlarCli.runInShell(archived.environment(), "ashlar " + advice.getFirst() + program
+                    + " && ashlar export --from " + archived.file());
+            assertThat(advised.output()).contains("k/abandoned").doesNotContain("k/new");
             assertThat(recovered(archived, abandonedMs, "k/"))
                     .contains("k/common", "k/abandoned")
                     .doesNotContain("k/new");

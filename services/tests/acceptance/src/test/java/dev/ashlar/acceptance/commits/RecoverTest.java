@@ -3,6 +3,9 @@ package dev.ashlar.acceptance.commits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.params.provider.CsvSource;
+import dev.ashlar.acceptance.cluster.LocalCluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +92,28 @@ class RecoverTest {
                 .contains("committed already", "in a gap", "delete nothing")
                 .doesNotContain("delete pvc");
         assertThat(done).contains("the backup is verified", "kubectl -n ashlar delete pvc");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        several timelines: 4b9f3f0e-1 (from A to B), 4b9f3f0e-2 (from C to D). Name one with --timeline | 2 | 4b9f3f0e-2
+        repeat the command with --exclude-keyspaces a,b-1                                               | 1 | a,b-1
+        """)
+    void aRefusalOfTheJobNamesTheCommandsThatAvoidIt(String line, int count, String argument) throws Exception {
+        Files.copy(LocalCluster.home().resolve("Makefile"), user.file("Makefile"));
+        user.push();
+
+        List<String> advice = user.run(
+                        "! " + withJob("Failed", "'" + line + "'") + "bin/rollout recover latest '' '' 20Gi")
+                .lines()
+                .filter(each -> each.startsWith("  make "))
+                .toList();
+
+        assertThat(advice).hasSize(count);
+        user.run(advice.getLast());
+        JsonNode job = job("recover-");
+        assertThat(job.findValue("args")).map(JsonNode::asText).contains("latest", argument);
+        assertThat(job.findValuesAsText("ephemeral-storage")).containsExactly("20Gi");
     }
 
     @ParameterizedTest
