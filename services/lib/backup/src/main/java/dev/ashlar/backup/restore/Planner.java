@@ -159,8 +159,9 @@ final class Planner {
             notes.add("the cluster is in use, so it keeps its revisions. Unless an earlier restore has raised them,"
                     + " its ETags and fencing tokens may repeat those of the saved cluster");
         }
-        long rowBytes = closed.stream().mapToLong(backup::rowBytes).sum();
-        checkDisks(isInterrupted ? 0 : Math.max(rowBytes, isRunning ? 0 : backup.keyBytes() / target.shards()));
+        if (!isInterrupted) {
+            checkDisks(closed.stream().mapToLong(backup::rowBytes).sum(), isRunning ? 0 : backup.keyBytes());
+        }
         writeAll();
         countAndOpen();
         if (!isRunning) {
@@ -286,7 +287,7 @@ final class Planner {
                     backup.keyspace(source)
                             .flatMap(Contents.Keyspace::limits)
                             .orElseGet(() -> BackupItem.keyspace(source, 0, 0)));
-            checkDisks(backup.rowBytes(source));
+            checkDisks(backup.rowBytes(source), 0);
             return write(source, name, request.id(backup));
         }
         if (!is(name, State.FINISHED) || !request.resumes()) {
@@ -333,6 +334,7 @@ final class Planner {
                 listed.number(),
                 listed.requestsPerS(),
                 name.equals(DEFAULT) && target.shards() == 1));
+        checkDisks(target.demand().orElseThrow().bytes(), 0);
         return noRoom(name).orElseGet(this::steps);
     }
 
@@ -367,11 +369,20 @@ final class Planner {
         return new Plan.Steps(List.copyOf(steps), List.copyOf(notes), List.copyOf(conflicts));
     }
 
-    /** The stores compress their files, so a size above the free space is no reason to refuse. */
-    private void checkDisks(long bytes) {
-        if (bytes > Math.max(0, target.freeBytes())) {
+    /**
+     * Warns of a small disk. The stores compress their files, so a size above the free space is no reason to refuse.
+     *
+     * @param rowBytes size of the keyspaces, which are all in one shard
+     * @param keyBytes size of the keys of {@code /v1/kv}, which spread over all shards
+     */
+    private void checkDisks(long rowBytes, long keyBytes) {
+        for (Target.Disk disk : target.disks()) {
+        long bytes = target.shards() == 1 ? Math.max(rowBytes, keyBytes) : rowBytes + keyBytes * disk.replicas() / target.shards();
+        if (bytes > disk.freeBytes()) {
             notes.add("a disk may fill up: the data has " + bytes
-                    + " bytes before compression, and a store has room for " + target.freeBytes());
+                    + " bytes before compression, and a store has room for " + disk.freeBytes());
+return;
+}
         }
     }
 

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -55,7 +56,7 @@ final class Survey {
         String id = cluster.path("cluster_id").asText();
         int shards = cluster.path("shards").size();
         if (shards == 0) {
-            return new Target(id, 0, 0, false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
+            return new Target(id, 0, List.of(), false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
         }
         boolean hasFormat4 = cluster.path("shards")
                         .iterator()
@@ -76,7 +77,7 @@ final class Survey {
             return new Target(
                     id,
                     shards,
-                    freeBytes(cluster),
+                    disks(cluster),
                     hasOneKeyTable,
                     false,
                     Optional.empty(),
@@ -88,7 +89,7 @@ final class Survey {
         return new Target(
                 id,
                 shards,
-                freeBytes(cluster),
+                disks(cluster),
                 hasOneKeyTable,
                 isClosed,
                 isClosed ? Optional.empty() : lastingKey(),
@@ -99,15 +100,16 @@ final class Survey {
                         : Optional.empty());
     }
 
-    private static long freeBytes(JsonValue cluster) {
-        long least = Long.MAX_VALUE;
+    private static List<Target.Disk> disks(JsonValue cluster) {
+        List<Target.Disk> disks = new ArrayList<>();
         for (JsonValue store : cluster.path("stores")) {
             long capacity = store.path("capacity_bytes").asLong();
-            if (capacity > 0 && store.path("replicas").asInt() > 0) {
-                least = Math.min(least, capacity - store.path("data_bytes").asLong());
+            int replicas = store.path("replicas").asInt();
+            if (capacity > 0 && replicas > 0) {
+                disks.add(new Target.Disk(Math.max(0, capacity - store.path("data_bytes").asLong()), replicas));
             }
         }
-        return least;
+        return disks;
     }
 
     /** The keyspaces by their names; none while the cluster is not finalized. */

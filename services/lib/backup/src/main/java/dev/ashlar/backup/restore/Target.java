@@ -1,5 +1,6 @@
 package dev.ashlar.backup.restore;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -7,7 +8,7 @@ import java.util.OptionalInt;
 /**
  * The state of the cluster, as far as it matters to one restore.
  *
- * @param freeBytes what the fullest store with a replica has left of its capacity; {@link Long#MAX_VALUE} if unknown
+ * @param disks of the stores that have a replica and report their capacity
  * @param hasOneKeyTable whether the keys of {@code /v1/kv} are those of {@code default}, in data format 4 or later
  * @param isClosed whether a restore has closed {@code /v1/kv}
  * @param lastingKey a key of {@code /v1/kv} that does not expire. Others may be registrations of clients that came early
@@ -18,13 +19,15 @@ import java.util.OptionalInt;
 record Target(
         String clusterId,
         int shards,
-        long freeBytes,
+        List<Disk> disks,
         boolean hasOneKeyTable,
         boolean isClosed,
         Optional<String> lastingKey,
         Map<String, Keyspace> keyspaces,
         Optional<String> collision,
         Optional<Demand> demand) {
+    record Disk(long freeBytes, int replicas) {}
+
     enum State {
         MISSING,
         EMPTY,

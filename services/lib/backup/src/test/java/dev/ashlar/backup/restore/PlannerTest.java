@@ -129,6 +129,7 @@ class PlannerTest {
     @CsvSource({
         "-, small, a disk may fill up",
         "only=a, small, a disk may fill up",
+        "only=a prefix, a=IN_USE needs=40 small, a disk may fill up",
         "only=a prefix, a=IN_USE needs=41 old, the room is unverified"
     })
     void doubtfulRoomIsNoted(String request, String cluster, String words) {
@@ -136,6 +137,14 @@ class PlannerTest {
                 .singleElement()
                 .asString()
                 .contains(words);
+    }
+
+    @Test
+    void aDiskNeedsRoomForEachOfItsShards() {
+        long bytes = backup.rowBytes("default") + backup.rowBytes("a") + backup.keyBytes();
+
+        assertThat(plan("separate", "shards=3 free=" + bytes).toString()).doesNotContain("may fill up");
+        assertThat(plan("separate", "shards=3 free=" + (bytes - 1)).toString()).contains("may fill up");
     }
 
     @Test
@@ -194,7 +203,7 @@ class PlannerTest {
         return new Target(
                 "c-1",
                 shards,
-                facts.containsKey("small") ? 1 : Long.MAX_VALUE,
+                List.of(new Target.Disk(facts.containsKey("small") ? 1 : Long.parseLong(facts.getOrDefault("free", "1000")), shards)),
                 shards == 1,
                 facts.containsKey("closed"),
                 Optional.ofNullable(facts.get("keys")),
