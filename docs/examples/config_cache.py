@@ -1,4 +1,7 @@
-"""config_cache.py PREFIX: prints the keys below a prefix after each change, and never half a transaction."""
+"""config_cache.py PREFIX: prints the keys below a prefix after each change, and never half a transaction.
+
+In a cluster with tokens, the token must be allowed to read the whole keyspace.
+"""
 
 import json
 import sys

@@ -10,6 +10,7 @@ import base64
 import contextlib
 import json
 import os
+import sys
 import threading
 import time
 from collections import deque
@@ -29,20 +30,23 @@ TOKEN = {"Authorization": "Bearer " + os.environ["ASHLAR_TOKEN"]} if "ASHLAR_TOK
 class Refused(Exception):
     """An error that a retry would not fix."""
 
-    def __init__(self, problem: dict[str, str]) -> None:
-        super().__init__(problem["detail"])
-        self.code = problem["code"]
+    def __init__(self, response: HTTPError) -> None:
+        # The error page of a proxy is not JSON.
+        problem = json.load(response) if response.headers.get_content_type() == "application/problem+json" else {}
+        super().__init__(problem.get("detail", str(response)))
+        self.code = problem.get("code")
 
 
 @contextlib.contextmanager
 def attempt() -> Iterator[str]:
-    """Yields the URL of the keyspace at a store. Suppresses a temporary failure, and moves on to the next store."""
+    """Yields the URL of the keyspace at a store. Reports a temporary failure, and moves on to the next store."""
     store = STORES[0]
     try:
         yield store + BASE
     except (OSError, HTTPException) as failure:
         if isinstance(failure, HTTPError) and failure.code not in (429, 502, 503, 504):
-            raise Refused(json.load(failure)) from None
+            raise Refused(failure) from None
+        sys.stderr.write(f"retrying after a failure at {store}: {failure!r}\n")
         if STORES[0] == store:
             STORES.rotate()
         time.sleep(int(failure.headers.get("Retry-After", 1)) if isinstance(failure, HTTPError) else 0.1)
@@ -68,7 +72,7 @@ def call(method: str, path: str, body: object = None) -> Any:
 
 
 def text(item: dict[str, str]) -> str:
-    return base64.b64decode(item["value"]).decode()
+    return base64.b64decode(item["value"]).decode(errors="backslashreplace")
 
 
 def values(prefix: str) -> dict[str, str]:

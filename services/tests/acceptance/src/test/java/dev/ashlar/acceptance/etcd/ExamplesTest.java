@@ -71,9 +71,11 @@ class ExamplesTest {
             beginning = watch.next(1).getFirst().cursor();
         }
         List<LocalProcess> candidates = List.of(run("election.py", "a", TTL_S), run("election.py", "b", TTL_S));
-        LocalProcess staying = run("registry.py", "shop", "a:80", TTL_S);
+        run("registry.py", "shop", "a:80", TTL_S);
         LocalProcess crashing = run("registry.py", "shop", "b:80", TTL_S);
-        awaitRegistered("a:80", "b:80");
+        // Only a revocation can end this registration during the test.
+        LocalProcess leaving = run("registry.py", "shop", "c:80", "3600");
+        awaitRegistered("a:80", "b:80", "c:80");
         List<LocalProcess> caches = new ArrayList<>();
         try (ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor()) {
             writer.scheduleWithFixedDelay(this::writeSettings, 0, 100, TimeUnit.MILLISECONDS);
@@ -93,9 +95,9 @@ class ExamplesTest {
             addCacheAndAwaitAll(caches);
         }
 
+        awaitRegistered("a:80", "c:80");
+        assertThat(leaving.stop(60)).isZero();
         awaitRegistered("a:80");
-        assertThat(staying.stop(60)).isZero();
-        awaitRegistered();
         caches.forEach(cache -> assertThat(versionsIn(cache)).isSorted());
         assertOnlyLeadersWrote(beginning);
     }
@@ -232,11 +234,11 @@ class ExamplesTest {
         return program;
     }
 
-    /** The whole lines that a program has printed. */
+    /** The whole lines that a program has printed, without its reports of retries. */
     private static List<String> output(LocalProcess program) {
         try {
             String text = Files.readString(program.log());
-            return text.substring(0, text.lastIndexOf('\n') + 1).strip().lines().toList();
+            return text.substring(0, text.lastIndexOf('\n') + 1).lines().filter(line -> !line.isEmpty() && !line.startsWith("retrying")).toList();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
