@@ -86,9 +86,13 @@ func main() {
 	equal(served(keys.History(ctx).Key(key).Previous(true).Execute()).Items[0].Previous.Revision, first.Revision)
 
 	lock := client.LocksAPI.Lock(ctx, key)
-	equal(served(lock.LockRequest(api.LockRequest{Owner: "one", Ttl: api.PtrString("1h")}).Execute()).Acquired, true)
+	held := served(lock.LockRequest(api.LockRequest{Owner: "one", Ttl: api.PtrString("1h")}).Execute())
+	equal(held.Acquired, true)
 	equal(status(lock.LockRequest(api.LockRequest{Owner: "two"}).Execute()), 409)
 	must(client.LocksAPI.Unlock(ctx, key).Owner("one").Execute())
+
+	// These numbers are small here, but exceed 32 bits after a restore.
+	_ = []int64{first.Revision, done.GetRevision(), done.Results[0].GetRevision(), page.Items[0].Revision, held.FencingToken}
 
 	keyspace, leases := os.Getenv("ASHLAR_KEYSPACE"), client.LeasesAPI
 	lease := served(leases.GrantLease(ctx, keyspace).LeaseRequest(api.LeaseRequest{Ttl: api.PtrString("1h")}).Execute()).Id
