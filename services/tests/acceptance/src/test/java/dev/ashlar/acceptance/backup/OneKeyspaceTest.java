@@ -162,9 +162,10 @@ class OneKeyspaceTest {
         List.of("root", "guest")
                 .forEach(user -> etcd("locked", "auth/user/add", Map.of("name", user, "password", "p:w")));
         etcd("locked", "auth/user/grant", Map.of("user", "root", "role", "root"));
-        etcd("locked", "auth/enable", Map.of());
         Function<String, Ran> restoreAs =
                 user -> ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/", "--user", user);
+        assertThat(restoreAs.apply("root:p:w").output()).contains("leave --user out");
+        etcd("locked", "auth/enable", Map.of());
 
         assertThat(ashlar("restore", file, "--only-keyspace", "locked", "--prefix", "a/")
                         .output())

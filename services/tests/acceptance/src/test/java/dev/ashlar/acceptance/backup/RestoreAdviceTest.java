@@ -116,6 +116,23 @@ class RestoreAdviceTest {
         assertThat(store.ends(0, backup)).contains(": complete");
     }
 
+    @Test
+    void theRestoreOfAnotherBackupCanBeFinishedOrGivenUp() {
+        Path later = directory.resolve("later");
+        store.ends(0, "backup " + later);
+        String other = "restore " + later + " --only-keyspace team --as copy";
+        interrupt(onlyTeam + " --as copy");
+
+        String refusal = store.ends(3, other);
+
+        assertThat(refusal).contains("of another backup");
+        assertThat(follow(refusal, 0)).contains("restored 4 keys");
+        store.delete("/v1/keyspaces/copy");
+        interrupt(onlyTeam + " --as copy");
+        follow(refusal, 1);
+        assertThat(store.ends(0, other)).contains("restored 4 keys");
+    }
+
     @ParameterizedTest
     @CsvSource({"'', 0", "--only-keyspace default, 1"})
     void closedKeysNameTheCommandThatOpensThem(String options, int command) {
@@ -334,7 +351,7 @@ class RestoreAdviceTest {
         store.proxy.reset();
     }
 
-    /** Runs one of the commands of a message. Only a store's message has FILE, since it cannot know the file. */
+    /** Runs one of the commands of a message. FILE stands for a backup that the message cannot know. */
     private String follow(String message, int command) {
         assertThat(advice(message)).as(message).hasSizeGreaterThan(command);
         return store.ends(0, advice(message).get(command).replace("FILE", file.toString()));

@@ -68,6 +68,12 @@ class EtcdAfterFinalizeTest {
 
             assertThat(restore.exit()).as(restore.output()).isEqualTo(3);
             assertThat(restore.output()).contains("Nothing was sent", "ashlar finalize");
+
+            older.upgrade();
+            older.finalized();
+            older.cluster().await("the restore to be accepted", () -> cli(older, "restore", backup, "--dry-run") == 0);
+            assertThat(cli(older, "restore", backup)).isZero();
+            assertThat(AshlarCli.run(older.cluster(), "get", "old/0").output()).isEqualTo("by etcd");
         }
     }
 
