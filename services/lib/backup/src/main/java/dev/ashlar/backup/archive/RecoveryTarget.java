@@ -89,8 +89,10 @@ public record RecoveryTarget(long timeMs, List<ObjectName.Base> bases) {
 
     private static ArchiveTimeline only(List<ArchiveTimeline> fitting, String target) throws ArchiveException {
         if (fitting.size() > 1) {
-            throw new ArchiveException.Ambiguous("several timelines have the target " + target + ": " + describe(fitting)
-                    + ". Name one with --timeline", fitting.stream().map(ArchiveTimeline::name).toList());
+            throw new ArchiveException.Ambiguous(
+                    "several timelines have the target " + target + ": " + describe(fitting)
+                            + ". Name one with --timeline",
+                    fitting.stream().map(ArchiveTimeline::name).toList());
         }
         return fitting.getFirst();
     }

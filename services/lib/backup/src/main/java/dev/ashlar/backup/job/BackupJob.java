@@ -2,6 +2,7 @@ package dev.ashlar.backup.job;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ import dev.ashlar.common.disk.FreeSpace;
  *
  * <ol>
  *   <li>Delete the partial files of earlier runs that were killed, since they take the disk space of this one.
- *   <li>Download a backup. If the volume is full, delete the oldest backup and try again, but never delete the newest.
+ *   <li>Download a backup. If the volume is full, verify and measure a backup without saving it. Only if that one is
+ *       usable and can fit, delete the oldest backups and try again. Never delete the newest.
  *   <li>Discard a backup without keys: after a loss of data such backups would push out the good ones.
  *   <li>Delete all backups but the newest ones, and copy them to the bucket ({@link BucketCopies}).
  * </ol>
@@ -99,23 +101,39 @@ final class BackupJob {
             try {
                 return Download.toPart(part, stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, "backup"));
             } catch (IOException e) {
-                makeRoom(e);
+                if (FreeSpace.of(directory) >= FULL_BYTES) {
+                    throw e;
+                }
             }
+            if (backups().size() < 2) {
+                throw new IOException(
+                        directory + " is full, and there is no older backup to delete: use a larger volume");
+            }
+            ByteCounter size = new ByteCounter();
+            Contents trial = Download.to(size, stores, ExcludedKeyspaces.NONE, Progress.inLog(System.out, "verify"));
+            if (trial.shortcoming().isPresent()) {
+                return trial;
+            }
+            makeRoom(size.bytes - FreeSpace.of(directory) - (Files.exists(part) ? Files.size(part) : 0));
         }
     }
 
-    /** Deletes the oldest backup if the volume is full. Throws {@code failure} if it has another cause. */
-    private void makeRoom(IOException failure) throws IOException {
-        if (FreeSpace.of(directory) >= FULL_BYTES) {
-            throw failure;
-        }
+    /** Frees this much space by deleting the oldest backups, at least one. Deletes none if they do not suffice. */
+    private void makeRoom(long bytes) throws IOException {
         List<Path> backups = backups();
-        if (backups.size() < 2) {
-            throw new IOException(
-                    directory + " is full, and there is no older backup to delete: use a larger volume", failure);
+        int kept = backups.size();
+        long missing = Math.max(1, bytes);
+        while (missing > 0 && kept > 1) {
+            missing -= Files.size(backups.get(--kept));
         }
-        Files.delete(backups.getLast());
-        System.out.println("backup: " + directory + " is full: " + backups.getLast() + " was deleted");
+        if (missing > 0) {
+            throw new IOException(directory + " is full, and would lack " + missing
+                    + " bytes even with only its newest backup: use a larger volume");
+        }
+        for (Path old : backups.subList(kept, backups.size()).reversed()) {
+            Files.delete(old);
+            System.out.println("backup: " + directory + " is full: " + old + " was deleted");
+        }
     }
 
     /** Reports a backup without keys. That is a failure if earlier backups exist. */
@@ -172,5 +190,20 @@ final class BackupJob {
         return BucketCopies.rotated(StoredBackup.in(directory)).stream()
                 .map(backup -> directory.resolve(backup.name()))
                 .toList();
+    }
+
+    /** A stream that discards its bytes, and counts them. */
+    private static final class ByteCounter extends OutputStream {
+        private long bytes;
+
+        @Override
+        public void write(int one) {
+            bytes++;
+        }
+
+        @Override
+        public void write(byte[] from, int offset, int length) {
+            bytes += length;
+        }
     }
 }

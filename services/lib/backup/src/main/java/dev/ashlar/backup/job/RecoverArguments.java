@@ -3,9 +3,9 @@ package dev.ashlar.backup.job;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import dev.ashlar.backup.restore.CommandLines;
 import java.util.Optional;
 
+import dev.ashlar.backup.restore.CommandLines;
 import dev.ashlar.backup.s3.S3Location;
 import dev.ashlar.common.backup.ExcludedKeyspaces;
 import dev.ashlar.common.error.ApiException;
@@ -113,7 +113,8 @@ public record RecoverArguments(
     /** The same recovery from one timeline of an archive, as a command that a message can recommend. */
     public String commandFor(String url, String timelineName) {
         List<String> words = new ArrayList<>(List.of("recover"));
-        words.addAll(new RecoverArguments(List.of(url), false, at, Optional.of(timelineName), excluded, false, output).words());
+        words.addAll(new RecoverArguments(List.of(url), false, at, Optional.of(timelineName), excluded, false, output)
+                .words());
         return CommandLines.local(words);
     }
 

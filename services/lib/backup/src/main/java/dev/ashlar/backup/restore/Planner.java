@@ -377,12 +377,14 @@ final class Planner {
      */
     private void checkDisks(long rowBytes, long keyBytes) {
         for (Target.Disk disk : target.disks()) {
-        long bytes = target.shards() == 1 ? Math.max(rowBytes, keyBytes) : rowBytes + keyBytes * disk.replicas() / target.shards();
-        if (bytes > disk.freeBytes()) {
-            notes.add("a disk may fill up: the data has " + bytes
-                    + " bytes before compression, and a store has room for " + disk.freeBytes());
-return;
-}
+            long bytes = target.shards() == 1
+                    ? Math.max(rowBytes, keyBytes)
+                    : rowBytes + keyBytes * disk.replicas() / target.shards();
+            if (bytes > disk.freeBytes()) {
+                notes.add("a disk may fill up: the data has " + bytes
+                        + " bytes before compression, and a store has room for " + disk.freeBytes());
+                return;
+            }
         }
     }
 

@@ -56,7 +56,8 @@ final class Survey {
         String id = cluster.path("cluster_id").asText();
         int shards = cluster.path("shards").size();
         if (shards == 0) {
-            return new Target(id, 0, List.of(), false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
+            return new Target(
+                    id, 0, List.of(), false, false, Optional.empty(), Map.of(), Optional.empty(), Optional.empty());
         }
         boolean hasFormat4 = cluster.path("shards")
                         .iterator()
@@ -106,7 +107,8 @@ final class Survey {
             long capacity = store.path("capacity_bytes").asLong();
             int replicas = store.path("replicas").asInt();
             if (capacity > 0 && replicas > 0) {
-                disks.add(new Target.Disk(Math.max(0, capacity - store.path("data_bytes").asLong()), replicas));
+                disks.add(new Target.Disk(
+                        Math.max(0, capacity - store.path("data_bytes").asLong()), replicas));
             }
         }
         return disks;

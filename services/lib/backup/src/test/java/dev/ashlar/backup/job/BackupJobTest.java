@@ -90,7 +90,7 @@ class BackupJobTest {
         assertThat(files()).containsExactly("ashlar-2021.backup");
     }
 
-    /** Regression: once the volume for backups was full, no further backup succeeded. */
+    /** Regression: once the volume for backups was full, no further backup succeeded. One that fails deletes nothing. */
     @Test
     void fullVolumeLosesOldestBackupsFirst() throws Exception {
         boolean mounted = mount("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", directory.toString());
@@ -111,13 +111,25 @@ class BackupJobTest {
 
             BackupItem[] tooMuch =
                     Stream.of("abcdefghi".split("")).map(BackupJobTest::large).toArray(BackupItem[]::new);
-            backup = Samples.backup(tooMuch);
-            assertThat(run("admin", "7")).isEqualTo(3);
+            List<String> before = files();
+            byte[] fitting = Samples.backup(Arrays.copyOf(tooMuch, 5));
+            for (byte[] unusable : List.of(
+                    Samples.backup(tooMuch),
+                    Arrays.copyOf(fitting, fitting.length - 3),
+                    Samples.backup(large("a"), item(Contents.RESTORE_MARK, "begun x"), large("b")))) {
+                backup = unusable;
+                assertThat(run("admin", "7")).isEqualTo(3);
+                assertThat(files()).isEqualTo(before);
+            }
+
+            // The next backup may get its name within the same second.
+            Files.move(directory.resolve(before.getLast()), directory.resolve("ashlar-newest.backup"));
+            backup = fitting;
+            assertThat(run("admin", "7")).isZero();
             assertThat(files())
-                    .singleElement()
-                    .asString()
-                    .isGreaterThan("ashlar-2023")
-                    .endsWith(".backup");
+                    .hasSize(2)
+                    .contains("ashlar-newest.backup")
+                    .doesNotContain("ashlar-2021.backup", "ashlar-2022.backup");
         } finally {
             assertThat(mount("umount", directory.toString())).isTrue();
         }

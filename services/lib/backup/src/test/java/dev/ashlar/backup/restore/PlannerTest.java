@@ -203,7 +203,8 @@ class PlannerTest {
         return new Target(
                 "c-1",
                 shards,
-                List.of(new Target.Disk(facts.containsKey("small") ? 1 : Long.parseLong(facts.getOrDefault("free", "1000")), shards)),
+                List.of(new Target.Disk(
+                        facts.containsKey("small") ? 1 : Long.parseLong(facts.getOrDefault("free", "1000")), shards)),
                 shards == 1,
                 facts.containsKey("closed"),
                 Optional.ofNullable(facts.get("keys")),

@@ -181,11 +181,13 @@ class ArchiveTest {
                     .toList();
             assertThat(timelines).hasSize(2);
             List<String> advice = ProxiedCluster.advice(isRefused(archived, "latest", "several timelines"));
-            assertThat(advice).zipSatisfy(timelines, (command, name) -> assertThat(command).contains("--timeline " + name));
+            assertThat(advice).zipSatisfy(timelines, (command, name) -> assertThat(command)
+                    .contains("--timeline " + name));
             // In a checkout, the command line runs the store's jar unless it is told otherwise.
             String program = Boolean.getBoolean("ashlar.acceptance.native") ? " --native" : "";
-            Ran advised = AshlarCli.runInShell(archived.environment(), "ashlar " + advice.getFirst() + program
-                    + " && ashlar export --from " + archived.file());
+            Ran advised = AshlarCli.runInShell(
+                    archived.environment(),
+                    "ashlar " + advice.getFirst() + program + " && ashlar export --from " + archived.file());
             assertThat(advised.output()).contains("k/abandoned").doesNotContain("k/new");
             assertThat(recovered(archived, abandonedMs, "k/"))
                     .contains("k/common", "k/abandoned")

@@ -238,7 +238,10 @@ class ExamplesTest {
     private static List<String> output(LocalProcess program) {
         try {
             String text = Files.readString(program.log());
-            return text.substring(0, text.lastIndexOf('\n') + 1).lines().filter(line -> !line.isEmpty() && !line.startsWith("retrying")).toList();
+            return text.substring(0, text.lastIndexOf('\n') + 1)
+                    .lines()
+                    .filter(line -> !line.isEmpty() && !line.startsWith("retrying"))
+                    .toList();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
