@@ -70,6 +70,34 @@ class WitnessTest extends SimClusterTest {
         assertThat(third.state(0).applied()).hasSize(160);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, true", "2, true", "3, false", "4, false"})
+    void witnessesAreRemovedWhileALearnerCatchesUp(int seed, boolean isLearnerCutOff) {
+        cluster = new SimCluster(seed, 4, 1, SNAPSHOT_EVERY, directory);
+        SimNode spare = cluster.nodes().getLast();
+        cluster.spares.add(spare.id);
+        cluster.startAll();
+        cluster.world.runFor(4 * SECOND);
+        leader = cluster.leader(0).orElseThrow();
+        List<SimNode> witnesses = cluster.nodes().stream()
+                .filter(node -> node != leader && node != spare)
+                .toList();
+        witnesses.forEach(node -> node.state(0).damage());
+        write(SNAPSHOT_EVERY + 10);
+        spare.create(0, cluster.member(spare.id), cluster.voters(), List.of());
+        if (isLearnerCutOff) {
+            cluster.world.isolate(spare.id, cluster.others(spare));
+        }
+
+        writeDuring(leader.addLearner(0, cluster.member(spare.id)));
+        witnesses.forEach(node -> writeDuring(leader.remove(0, cluster.member(node.id))));
+        cluster.world.heal();
+        cluster.world.runFor(15 * SECOND);
+        writeDuring(leader.promote(0, cluster.member(spare.id)));
+
+        cluster.checkConverged();
+    }
+
     @Test
     void aWitnessServesNoReadsAndNoSnapshotsAndRefusesTheLeadership() {
         form(1, 3);
@@ -172,6 +200,11 @@ class WitnessTest extends SimClusterTest {
 
     static IntStream seeds() {
         return IntStream.rangeClosed(1, Integer.getInteger("engine.sim.seeds", 12));
+    }
+
+    private void writeDuring(CompletableFuture<Void> change) {
+        assertThat(write(10)).isEqualTo(10);
+        assertThat(change).isCompleted();
     }
 
     private void form(int seed, int voters) {
