@@ -10,6 +10,8 @@ sha256=(sha256sum)
 command -v sha256sum > /dev/null || sha256=(shasum -a 256)
 digest() { "${sha256[@]}" | cut -c 1-20; }
 
+is_cached() { [ -f "$cache/$1/$(digest <<< "$2")/.complete" ]; } # NAME KEY
+
 # cached NAME KEY COMMAND...: sets `entry` to the folder of this name and key. On a miss, the command fills $entry first.
 # It does so in place, because tools and AOT caches remember their path. Do not call this function in a condition or
 # in $(...), where the shell ignores a failure inside the command.

@@ -96,6 +96,15 @@ class NativeBuildTest {
     }
 
     @Test
+    void cachedReportsAnExecutableOfThisLevelAndBuildsNothing() throws Exception {
+        ok("build", "NATIVE_LEVEL=b");
+
+        assertThat(run("cached", "NATIVE_LEVEL=b").code()).isZero();
+        assertThat(run("cached").code()).isEqualTo(1);
+        assertThat(checkout.resolve(EXECUTABLE)).content().contains("-Ob");
+    }
+
+    @Test
     void aFailedBuildIsNotCached() throws Exception {
         assertThat(run("build", "CODE=7").code()).isEqualTo(7);
 
