@@ -93,7 +93,7 @@ sealed interface ChangeStep {
                 added.filter(learner -> !members.names(learner.replica())).isPresent()
                         && !change.step().equals(REMOVING)
                         && tookMs < Timing.DOWN_AFTER_MS
-                        && facts.canCommit();
+                        && facts.canAddLearner();
         if (removed.filter(voter -> facts.isLost(voter) || (facts.isUrgentToRemove(voter) && !awaitsLearner))
                         .isPresent()
                 && members.names(removed.get().replica())) {

@@ -136,7 +136,7 @@ public final class Repair {
         boolean hasSource =
                 shard.voters().stream().anyMatch(other -> facts.damage(other).isEmpty() && facts.storesEntries(other));
         boolean spareIsFull = shard.learners().stream().anyMatch(learner -> lacksDiskSpace(shard, learner));
-        boolean goesNow = facts.isUrgentToRemove(voter) && (!shard.learners().isEmpty() || !facts.canCommit());
+        boolean goesNow = facts.isUrgentToRemove(voter) && (!shard.learners().isEmpty() || !facts.canAddLearner());
         if (!hasSource || goesNow || (spareIsFull && removal.isPresent())) {
             return removal;
         }

@@ -146,13 +146,18 @@ final class ShardFacts {
      */
     boolean isUrgentToRemove(ReplicaRecord voter) {
         return damage(voter).isPresent()
-                && (observed.hasDiverged(shard.shard(), voter.replica()) || margin(shard.voters()) < 0)
+                && (hasDiverged(voter) || margin(shard.voters()) < 0)
                 && mayRemove(voter);
     }
 
-    /** Whether the present voters can commit the addition of a learner. */
-    boolean canCommit() {
-        return keepsQuorum(shard.voters());
+    /** Whether the present voters can commit the addition of a learner, and the leader would send it correct data. */
+    boolean canAddLearner() {
+        return keepsQuorum(shard.voters())
+                && leaderReplica().filter(this::hasDiverged).isEmpty();
+    }
+
+    private boolean hasDiverged(ReplicaRecord replica) {
+        return observed.hasDiverged(shard.shard(), replica.replica());
     }
 
     boolean storesEntries(ReplicaRecord replica) {

@@ -194,6 +194,22 @@ class ChangesTablesTest {
                 .containsExactly("add_replica on b");
     }
 
+    @Test
+    void divergedLeaderIsRemovedBeforeItCanCopyItsDataToALearner() {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c", "d"), "a b c");
+        String damage = "its checksum at index 7 differs";
+        Observed follows = withDamageOfB(steady(state, "a"), damage);
+        Observed leads = withDamageOfB(steady(state, "b"), damage);
+
+        assertThat(Repair.decide(state, leads, REPAIR_AFTER_MS, NOW, 1))
+                .singleElement()
+                .hasFieldOrPropertyWithValue("kind", "remove_replica");
+
+        ClusterState begun = after(state, Repair.decide(state, follows, REPAIR_AFTER_MS, NOW, 1).getFirst());
+        assertThat(ChangeStep.of(begun.changeOf(0).orElseThrow(), begun, leads, NOW))
+                .isEqualTo(new ChangeStep.At("removing"));
+    }
+
     @ParameterizedTest(name = "{0}; learner added: {1}, after {2} ms: {3}")
     @CsvSource({
         "a bad block,                     false, 10000, creating",
