@@ -145,9 +145,7 @@ final class ShardFacts {
      * depends on witnesses. Witnesses that reach their limit during the copy could not even commit their own removal.
      */
     boolean isUrgentToRemove(ReplicaRecord voter) {
-        return damage(voter).isPresent()
-                && (hasDiverged(voter) || margin(shard.voters()) < 0)
-                && mayRemove(voter);
+        return damage(voter).isPresent() && (hasDiverged(voter) || margin(shard.voters()) < 0) && mayRemove(voter);
     }
 
     /** Whether the present voters can commit the addition of a learner, and the leader would send it correct data. */

@@ -113,17 +113,22 @@ final class Rollout {
             return Plan.resting(waiting(Kind.REPEATING_CANARY.step(), why)).deleting(nextToTakeBack(lost), set);
         }
         return set.updated().stream()
-                .flatMap(pod -> PodSample.crash(pod.name(), pod.state(), pod.restarts(), pod.cause()).stream())
+                .flatMap(pod -> crash(pod).stream())
                 .findFirst()
                 .map(this::reject)
                 .orElseGet(() -> set.next().map(this::advance).orElseGet(this::finish));
     }
 
-    /** No canary can pass without a quorum, and none has to protect one. */
+    private static Optional<String> crash(Pod pod) {
+        return PodSample.crash(pod.name(), pod.state(), pod.restarts(), pod.cause());
+    }
+
+    /** No canary can pass without a quorum, and none has to protect one. Pods that are only starting do not count. */
     private boolean hasCurrentRevisionLostQuorum() {
         long down = set.pods().stream()
                 .filter(pod -> cluster.voters().contains(pod.name()))
                 .filter(pod -> set.isCurrent(pod) && pod.isDown() && !pod.hasLostNode())
+                .filter(pod -> crash(pod).isPresent() || !pod.cause().isEmpty())
                 .count();
         return 2 * down >= cluster.voters().size();
     }

@@ -205,7 +205,8 @@ class ChangesTablesTest {
                 .singleElement()
                 .hasFieldOrPropertyWithValue("kind", "remove_replica");
 
-        ClusterState begun = after(state, Repair.decide(state, follows, REPAIR_AFTER_MS, NOW, 1).getFirst());
+        ClusterState begun = after(
+                state, Repair.decide(state, follows, REPAIR_AFTER_MS, NOW, 1).getFirst());
         assertThat(ChangeStep.of(begun.changeOf(0).orElseThrow(), begun, leads, NOW))
                 .isEqualTo(new ChangeStep.At("removing"));
     }

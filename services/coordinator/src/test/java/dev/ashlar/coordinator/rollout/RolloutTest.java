@@ -309,6 +309,19 @@ class RolloutTest {
     }
 
     @Test
+    void podsThatAreOnlyStartingDoNotEndTheJudgingOfAReturn() {
+        release("good");
+        set.history.clear();
+        set.state(0, "starting");
+        set.state(1, "starting");
+
+        release("old");
+
+        assertThat(set.history).isEmpty();
+        assertThat(set.status().phase()).isEqualTo(Phase.HELD);
+    }
+
+    @Test
     void fixOfADownCanaryWaitsForTheBaseline() {
         set.pruned = "old";
         release("crash");
