@@ -3,6 +3,7 @@
 import argparse
 import os
 import re
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -12,6 +13,7 @@ from clusters import ROOT, Ashlar
 
 # As in the images. A native executable has these options built in.
 JVM_OPTIONS = ["-XX:MaxRAMPercentage=40", "-XX:+UseSerialGC", "-XX:+ExitOnOutOfMemoryError"]
+FORCED_COLLECTION = re.compile(r"Pause Full .*\((?:Heap Dump Initiated GC|Diagnostic Command)\).*->([\d.]+)M")
 
 
 def own_cgroup() -> Path:
@@ -27,14 +29,17 @@ def limit_bytes(service: str) -> int:
     return int(re.findall(r"limits:\s*\{?memory: (\d+)Mi", manifest)[0]) << 20
 
 
-def program(service: str, native: bool) -> list[str]:
+def jdk_tool(name: str) -> str:
+    return subprocess.check_output([ROOT / "bin/find-jdk"], text=True).strip() + "/bin/" + name
+
+
+def program(service: str, native: bool, heap_dump: Path) -> list[str]:
     """The command of a service, which logs its garbage collections."""
     target = ROOT / f"services/{service}/target"
     if native:
         executables = list(target.glob("*-runner")) or sys.exit("No native executables: run `make native-build`.")
-        return [str(max(executables, key=os.path.getmtime)), "-XX:+PrintGC"]
-    java = subprocess.check_output([ROOT / "bin/find-jdk"], text=True).strip() + "/bin/java"
-    return [java, *JVM_OPTIONS, "-Xlog:gc", "-jar", str(target / "quarkus-app/quarkus-run.jar")]
+        return [str(max(executables, key=os.path.getmtime)), "-XX:+PrintGC", f"-XX:HeapDumpPath={heap_dump}"]
+    return [jdk_tool("java"), *JVM_OPTIONS, "-Xlog:gc", "-jar", str(target / "quarkus-app/quarkus-run.jar")]
 
 
 class LimitedAshlar(Ashlar):
@@ -46,6 +51,7 @@ class LimitedAshlar(Ashlar):
         super().__init__(options, folder, coordinators=1)
         self.options = options
         self.ca_file = folder / "tls/ca.crt"
+        self.heap_dump = folder / "heap.hprof"
         self.processes: dict[str, subprocess.Popen[bytes]] = {}
         self.cgroups: list[Path] = []
 
@@ -78,7 +84,7 @@ class LimitedAshlar(Ashlar):
         environment = os.environ | {key: str(value) for key, value in settings.items()}
         cgroup = self.create_cgroup(name, limit_bytes(service))
         command = ["sh", "-c", 'echo $$ > "$0/cgroup.procs" && exec "$@"', str(cgroup)]
-        command += program(service, self.options.native)
+        command += program(service, self.options.native, self.heap_dump)
         with self.log(name).open("w") as log:
             self.processes[name] = subprocess.Popen(command, env=environment, stdout=log, stderr=log)
 
@@ -106,6 +112,21 @@ class LimitedAshlar(Ashlar):
 
     def log(self, name: str) -> Path:
         return self.folder / f"{name}.log"
+
+    def live_heap_mib(self, name: str) -> float:
+        """Forces a full collection. Young collections leave old garbage, and full ones may not occur for hours."""
+
+        def readings() -> list[str]:
+            return FORCED_COLLECTION.findall(self.log(name).read_text(errors="replace"))
+
+        earlier = len(readings())
+        if self.options.native:
+            self.processes[name].send_signal(signal.SIGUSR1)  # A heap dump begins with a full collection.
+        else:
+            subprocess.run([jdk_tool("jcmd"), str(self.pid_of(name)), "GC.run"], check=True, capture_output=True)
+        mib = clusters.until(f"a full collection in {name}", lambda: readings()[earlier:], 60)[0]
+        self.heap_dump.unlink(missing_ok=True)
+        return float(mib)
 
     def ended(self) -> list[str]:
         codes = {name: process.poll() for name, process in self.processes.items()}

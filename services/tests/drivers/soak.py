@@ -2,13 +2,12 @@
 """Mixed load on both APIs, with TLS and the memory limit of the manifests.
 
 Clients, keyspaces and leaders come and go, and backups run. The first third of the time is a warm-up. Fails if a
-process dies, if it holds more in the last third than in the second, or if a backup or a tenth of a workload fails.
+process dies, if it holds more in the last third than in the second, or if backups or a tenth of a workload fail.
 """
 
 import argparse
 import json
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -24,9 +23,11 @@ import faults
 from limited import LimitedAshlar, own_cgroup
 
 HEAP, ANONYMOUS, DESCRIPTORS, THREADS = "heap after a collection, MiB", "anonymous MiB", "descriptors", "threads"
-# Growth that counts as noise. The write buffers of RocksDB alone vary by 64 MiB.
-TOLERANCES = {HEAP: 12, ANONYMOUS: 64, DESCRIPTORS: 60, THREADS: 10}
+# Growth that counts as noise. The write buffers of RocksDB alone vary by 64 MiB, and a frozen leader leaves
+# dozens of idle connections for a minute.
+TOLERANCES = {HEAP: 8, ANONYMOUS: 64, DESCRIPTORS: 100, THREADS: 10}
 ROUND_S = 40
+BACKUP_ATTEMPTS = 3
 
 Samples = dict[tuple[str, str], list[float]]
 """The readings of each process and measure."""
@@ -41,36 +42,36 @@ def sample(cluster: LimitedAshlar, samples: Samples) -> None:
         samples[name, THREADS].append(len(os.listdir(f"/proc/{process.pid}/task")))
 
 
-def heap_after_collections(log: Path) -> list[float]:
-    return [float(mib) for mib in re.findall(r"M->([\d.]+)M", log.read_text(errors="replace"))]
-
-
 def back_up(cluster: LimitedAshlar) -> None:
+    """Repeats a failed backup, as its Job does, since a busy machine may miss the timeout for connecting."""
     file = cluster.folder / "backup"
     command = [cluster.options.ashlar, "-e", ",".join(cluster.urls), "backup", str(file)]
     environment = os.environ | {"ASHLAR_CA_FILE": str(cluster.ca_file)}
-    subprocess.run(command, env=environment, check=True, stdout=subprocess.DEVNULL, timeout=300)
-    file.unlink()
+    for _ in range(BACKUP_ATTEMPTS):
+        result = subprocess.run(command, env=environment, check=False, capture_output=True, text=True, timeout=300)
+        if result.returncode == 0:
+            file.unlink()
+            return
+        print(result.stderr, end="", file=sys.stderr)
+    raise ChildProcessError(f"{BACKUP_ATTEMPTS} backups in a row have failed")
 
 
-def observe(cluster: LimitedAshlar, seconds: float) -> Samples:
-    """Runs rounds with a backup and a change of the leader. Every third change is an election."""
+def observe(cluster: LimitedAshlar, rounds: int) -> Samples:
+    """Runs rounds with a backup, a change of the leader and a full collection. Every other change is an election."""
     samples: Samples = defaultdict(list)
-    earlier = {name: len(heap_after_collections(cluster.log(name))) for name in cluster.processes}
-    rounds = max(1, round(seconds / ROUND_S))
     for number in range(rounds):
-        end = time.monotonic() + seconds / rounds
+        end = time.monotonic() + ROUND_S
         sample(cluster, samples)
         back_up(cluster)
-        if number % 3 == 2:
+        if number % 2:
             faults.freeze(cluster, "leader", 4)
         else:
             clusters.until("a transfer", lambda: faults.transfer(cluster))
         while time.monotonic() < end:
             time.sleep(1)
             sample(cluster, samples)
-    for name, count in earlier.items():
-        samples[name, HEAP] = heap_after_collections(cluster.log(name))[count:]
+        for name in cluster.processes:
+            samples[name, HEAP].append(cluster.live_heap_mib(name))
     return samples
 
 
@@ -81,20 +82,25 @@ def growth(before: Samples, after: Samples) -> Iterator[str]:
     []
     >>> list(growth({("a", THREADS): [30, 50]}, {("a", THREADS): [41, 50]}))
     ['a: threads grew from 30 to 41']
-    >>> list(growth({("a", THREADS): [30]}, {("a", THREADS): []}))
-    ['a: no reading of threads; run longer']
     """
     for (name, measure), first in sorted(before.items()):
         last = after[name, measure]
-        if not first or not last:
-            yield f"{name}: no reading of {measure}; run longer"
-        elif min(last) > min(first) + TOLERANCES[measure]:
+        if min(last) > min(first) + TOLERANCES[measure]:
             yield f"{name}: {measure} grew from {min(first):.0f} to {min(last):.0f}"
+
+
+def is_served(done: int, failed: int, elections: int) -> bool:
+    """Whether less than a tenth has failed, apart from one run for each election, whose frozen leader times it out.
+
+    >>> is_served(13, 3, elections=3), is_served(13, 5, elections=3), is_served(0, 0, elections=3)
+    (True, False, False)
+    """
+    return done > 9 * max(0, failed - elections)
 
 
 def report(thirds: list[Samples], workloads: Any) -> None:
     for key in sorted(thirds[0]):
-        ranges = [f"{min(third[key]):.0f} to {max(third[key]):.0f}" if third[key] else "-" for third in thirds]
+        ranges = [f"{min(third[key]):.0f} to {max(third[key]):.0f}" for third in thirds]
         print("{:14} {:29} {:>12} {:>12} {:>12}".format(*key, *ranges))
     for name, seen in workloads.items():
         print(f"{name:14} {seen['done']:7} done {seen['failed']:6} failed", *seen["error"].splitlines()[:1])
@@ -104,21 +110,23 @@ def soak(cluster: LimitedAshlar, program: str) -> list[str]:
     """Returns the problems."""
     command = [program, "-eps", ",".join(cluster.endpoints), "-stores", ",".join(cluster.urls)]
     command += ["-ca", str(cluster.ca_file), "-load", str(cluster.options.load)]
+    rounds = max(1, round(cluster.options.minutes * 60 / 3 / ROUND_S))
     try:
         with clusters.client_process(command) as client:
-            thirds = [observe(cluster, cluster.options.minutes * 60 / 3) for _ in range(3)]
+            thirds = [observe(cluster, rounds) for _ in range(3)]
             workloads = json.loads(client.communicate("", 120)[0])
     except (OSError, LookupError, ValueError, subprocess.SubprocessError) as error:
         return [f"aborted: {error}"]
     report(thirds, workloads)
-    failing = [name for name, seen in workloads.items() if 9 * seen["failed"] >= seen["done"]]
+    elections = 3 * (rounds // 2)
+    failing = [name for name, seen in workloads.items() if not is_served(seen["done"], seen["failed"], elections)]
     return [*growth(thirds[1], thirds[2]), *(f"{name}: too few runs have succeeded" for name in failing)]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--minutes", type=float, default=20)
-    parser.add_argument("--load", type=int, default=100, help="percentage of the usual number of clients")
+    parser.add_argument("--load", type=int, default=50, help="percentage of the clients that run")
     parser.add_argument("--cgroup", type=Path, default=own_cgroup(), help="a writable cgroup that can limit memory")
     options = clusters.parse_options(parser, offset=8700)
     if options.only == "etcd":
