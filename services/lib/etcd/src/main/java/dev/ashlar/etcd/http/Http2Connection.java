@@ -77,9 +77,6 @@ final class Http2Connection extends ByteToMessageDecoder {
     /** Heap of that table when it is full. */
     private static final int HEADER_TABLE_HEAP_BYTES = 3 << 10;
 
-    /** Heap of this class and its parts, beyond that of an HTTP/1.1 connection. */
-    private static final int OBJECT_BYTES = 1_500;
-
     /** Tables for up to so many streams are not worth shrinking. */
     private static final int FEW_STREAMS = 32;
 
@@ -147,7 +144,6 @@ final class Http2Connection extends ByteToMessageDecoder {
         context = added;
         frames = new FrameWriter(added, budget.anonymous());
         outbox = new Outbox(added.channel());
-        heap.add(OBJECT_BYTES);
         var unused = added.channel().closeFuture().addListener(_ -> heap.close());
         frames.settings(
                 Http2CodecUtil.SETTINGS_HEADER_TABLE_SIZE, HEADER_TABLE_BYTES,

@@ -20,13 +20,13 @@ import io.netty.util.ReferenceCountUtil;
 import dev.ashlar.common.memory.ConnectionHeap;
 
 /**
- * Counts one connection in the {@link ConnectionHeap}, and closes it when it grows without room. HTTP/2 adds its own part. The
+ * Counts one connection in the {@link ConnectionHeap}, and closes it when it grows without room. HTTP/2 adds its streams. The
  * sizes are measured without compressed references, as in a native executable. Belongs to the event loop of the connection,
  * once that is admitted.
  */
 final class ConnectionCost extends ChannelDuplexHandler {
-    /** The channel and its handlers. */
-    static final int SOCKET_BYTES = 5_632;
+    /** The channel and its handlers. In a native store, those of the HTTP port are the largest, with 7,602 bytes. */
+    static final int SOCKET_BYTES = 7_680;
 
     private static final int TLS_BYTES = 7 << 10;
     private static final int HANDSHAKE_BYTES = 16 << 10;
