@@ -2,7 +2,7 @@
 """Mixed load on both APIs, with TLS and the memory limit of the manifests.
 
 Clients, keyspaces and leaders come and go, and backups run. The first third of the time is a warm-up. Fails if a
-process dies, if it holds more in the last third than in the second, or if backups or a tenth of a workload fail.
+process dies, if it holds more in the last third than in the second, or if a backup or a tenth of a workload fails.
 """
 
 import argparse
@@ -23,11 +23,9 @@ import faults
 from limited import LimitedAshlar, own_cgroup
 
 HEAP, ANONYMOUS, DESCRIPTORS, THREADS = "heap after a collection, MiB", "anonymous MiB", "descriptors", "threads"
-# Growth that counts as noise. The write buffers of RocksDB alone vary by 64 MiB, and a frozen leader leaves
-# dozens of idle connections for a minute.
-TOLERANCES = {HEAP: 8, ANONYMOUS: 64, DESCRIPTORS: 100, THREADS: 10}
+# Growth that counts as noise. The write buffers of RocksDB alone vary by 64 MiB.
+TOLERANCES = {HEAP: 8, ANONYMOUS: 64, DESCRIPTORS: 60, THREADS: 10}
 ROUND_S = 40
-BACKUP_ATTEMPTS = 3
 
 Samples = dict[tuple[str, str], list[float]]
 """The readings of each process and measure."""
@@ -43,27 +41,21 @@ def sample(cluster: LimitedAshlar, samples: Samples) -> None:
 
 
 def back_up(cluster: LimitedAshlar) -> None:
-    """Repeats a failed backup, as its Job does, since a busy machine may miss the timeout for connecting."""
     file = cluster.folder / "backup"
     command = [cluster.options.ashlar, "-e", ",".join(cluster.urls), "backup", str(file)]
     environment = os.environ | {"ASHLAR_CA_FILE": str(cluster.ca_file)}
-    for _ in range(BACKUP_ATTEMPTS):
-        result = subprocess.run(command, env=environment, check=False, capture_output=True, text=True, timeout=300)
-        if result.returncode == 0:
-            file.unlink()
-            return
-        print(result.stderr, end="", file=sys.stderr)
-    raise ChildProcessError(f"{BACKUP_ATTEMPTS} backups in a row have failed")
+    subprocess.run(command, env=environment, check=True, stdout=subprocess.DEVNULL, timeout=300)
+    file.unlink()
 
 
 def observe(cluster: LimitedAshlar, rounds: int) -> Samples:
-    """Runs rounds with a backup, a change of the leader and a full collection. Every other change is an election."""
+    """Runs rounds with a backup, a change of the leader and a full collection. Every third change is an election."""
     samples: Samples = defaultdict(list)
     for number in range(rounds):
         end = time.monotonic() + ROUND_S
         sample(cluster, samples)
         back_up(cluster)
-        if number % 2:
+        if number % 3 == 2:
             faults.freeze(cluster, "leader", 4)
         else:
             clusters.until("a transfer", lambda: faults.transfer(cluster))
@@ -89,15 +81,6 @@ def growth(before: Samples, after: Samples) -> Iterator[str]:
             yield f"{name}: {measure} grew from {min(first):.0f} to {min(last):.0f}"
 
 
-def is_served(done: int, failed: int, elections: int) -> bool:
-    """Whether less than a tenth has failed, apart from one run for each election, whose frozen leader times it out.
-
-    >>> is_served(13, 3, elections=3), is_served(13, 5, elections=3), is_served(0, 0, elections=3)
-    (True, False, False)
-    """
-    return done > 9 * max(0, failed - elections)
-
-
 def report(thirds: list[Samples], workloads: Any) -> None:
     for key in sorted(thirds[0]):
         ranges = [f"{min(third[key]):.0f} to {max(third[key]):.0f}" for third in thirds]
@@ -118,15 +101,14 @@ def soak(cluster: LimitedAshlar, program: str) -> list[str]:
     except (OSError, LookupError, ValueError, subprocess.SubprocessError) as error:
         return [f"aborted: {error}"]
     report(thirds, workloads)
-    elections = 3 * (rounds // 2)
-    failing = [name for name, seen in workloads.items() if not is_served(seen["done"], seen["failed"], elections)]
+    failing = [name for name, seen in workloads.items() if 9 * seen["failed"] >= seen["done"]]
     return [*growth(thirds[1], thirds[2]), *(f"{name}: too few runs have succeeded" for name in failing)]
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--minutes", type=float, default=20)
-    parser.add_argument("--load", type=int, default=50, help="percentage of the clients that run")
+    parser.add_argument("--load", type=int, default=100, help="percentage of the clients that run")
     parser.add_argument("--cgroup", type=Path, default=own_cgroup(), help="a writable cgroup that can limit memory")
     options = clusters.parse_options(parser, offset=8700)
     if options.only == "etcd":
