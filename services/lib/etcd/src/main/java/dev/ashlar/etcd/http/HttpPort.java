@@ -96,9 +96,6 @@ public final class HttpPort {
         }
 
         private void takeOver(ChannelPipeline pipeline) {
-            if (options.isSsl()) {
-                pipeline.channel().config().setAllocator(new TlsBuffers());
-            }
             String address = base.remoteAddress().hostAddress();
             Http2Connection connection = new Http2Connection(
                     base.getContext()::dispatch,

@@ -40,6 +40,8 @@ import dev.ashlar.common.memory.ConnectionHeap;
  *   <li>A body must go on: one that is read but brings next to nothing in half a minute is closed.
  * </ol>
  *
+ * <p>It also gives {@link TlsBuffers} to these connections, and to those that the process opens.
+ *
  * <p>The framework has no hook for this, so it is a service of the network library, found by its name in
  * {@code META-INF/services} once {@link #install} has asked for such services. Each connection is on its event loop.
  */
@@ -141,6 +143,12 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
     @Override
     public void postInitializeServerChildChannel(Channel channel) {
         channel.pipeline().addFirst("ashlar-guard", new Guard(BudgetedAccepts.costOf(channel)));
+        TlsBuffers.install(channel);
+    }
+
+    @Override
+    public void postInitializeClientChannel(Channel channel) {
+        TlsBuffers.install(channel);
     }
 
     private boolean comes(Client client) {

@@ -1,0 +1,52 @@
+package dev.ashlar.access.load;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.SslHandler;
+
+/**
+ * Allocator for connections with TLS, which pools their buffers on the heap. The JDK's engine demands a buffer of 16 KiB for
+ * each record that it writes, however short, and Vert.x's allocator creates a new one each time. Vert.x's option for pooled
+ * buffers reads into direct ones, which the JDK's ciphers copy to new arrays.
+ */
+final class TlsBuffers extends AbstractByteBufAllocator {
+    private TlsBuffers() {}
+
+    /** Makes a new connection use this allocator from its first read on, if it has TLS by then. */
+    static void install(Channel channel) {
+        channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                if (context.pipeline().get(SslHandler.class) != null) {
+                    channel.config().setAllocator(new TlsBuffers());
+                }
+                context.pipeline().remove(this);
+                context.fireChannelRead(message);
+            }
+        });
+    }
+
+    @Override
+    protected ByteBuf newHeapBuffer(int capacity, int capacityMax) {
+        return PooledByteBufAllocator.DEFAULT.heapBuffer(capacity, capacityMax);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int capacity, int capacityMax) {
+        return PooledByteBufAllocator.DEFAULT.directBuffer(capacity, capacityMax);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+        return PooledByteBufAllocator.DEFAULT.isDirectBufferPooled();
+    }
+
+    @Override
+    public ByteBuf ioBuffer(int capacity) {
+        return heapBuffer(capacity);
+    }
+}
