@@ -2,7 +2,6 @@ package dev.ashlar.store.http;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -212,7 +211,7 @@ class PlainRequests implements Shortcut.Taker {
             head.append("\r\ncontent-length: ").append(item.value().length).append("\r\n\r\n");
             answered.increment();
             metrics.answered(RequestMetrics.Kind.GET, 200, end(), true);
-            reply.answer(head.toString().getBytes(StandardCharsets.ISO_8859_1), item.value());
+            reply.answer(head, item.value());
         }
 
         private void giveBack() {

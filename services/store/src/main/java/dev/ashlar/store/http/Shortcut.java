@@ -1,5 +1,6 @@
 package dev.ashlar.store.http;
 
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 import io.netty.buffer.ByteBuf;
@@ -44,7 +45,7 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
 
     /** Outcome of a request that was taken. */
     interface Reply {
-        void answer(byte[] head, byte[] body);
+        void answer(CharSequence head, byte[] body);
 
         /** Nothing was changed, and the request shall take the usual way. */
         void giveBack();
@@ -194,11 +195,12 @@ final class Shortcut extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void answer(byte[] head, byte[] body) {
+        public void answer(CharSequence head, byte[] body) {
             isTaken = false;
             if (!hasLeft) {
-                ByteBuf answer = context.alloc().ioBuffer(head.length + body.length);
-                var unused = context.writeAndFlush(answer.writeBytes(head).writeBytes(body));
+                ByteBuf answer = context.alloc().ioBuffer(head.length() + body.length);
+                answer.writeCharSequence(head, StandardCharsets.ISO_8859_1);
+                var unused = context.writeAndFlush(answer.writeBytes(body));
                 leaveWhenPaused();
             }
         }

@@ -68,7 +68,7 @@ class ShortcutTest {
     }
 
     private void answer() {
-        reply.answer("head ".getBytes(US_ASCII), "body".getBytes(US_ASCII));
+        reply.answer("head ", "body".getBytes(US_ASCII));
     }
 
     private boolean hasLeft() {

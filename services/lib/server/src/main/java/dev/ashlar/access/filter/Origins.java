@@ -32,6 +32,7 @@ import dev.ashlar.common.error.ErrorCode;
 public final class Origins {
     private static final Set<HttpMethod> SAFE = Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS);
     private static final int PREFLIGHT_S = 600;
+    private static final String FETCH_SITE = "sec-fetch-site";
     /** An address, not a name that begins like one. */
     private static final Pattern LOOPBACK = Pattern.compile("127(\\.\\d{1,3}){3}");
 
@@ -93,7 +94,7 @@ public final class Origins {
 
     /** Throws {@code forbidden} when a page of another origin wants to change something. */
     void check(HttpServerRequest request) {
-        if (SAFE.contains(request.method())) {
+        if (SAFE.contains(request.method()) || !isOfBrowser(request)) {
             return;
         }
         boolean isLocal = isLoopback(request.localAddress()) && isLoopback(request.remoteAddress());
@@ -107,6 +108,11 @@ public final class Origins {
         }
     }
 
+    private static boolean isOfBrowser(HttpServerRequest request) {
+        return request.headers().contains(HttpHeaders.ORIGIN)
+                || request.headers().contains(FETCH_SITE);
+    }
+
     /**
      * Whether a request may change something, since it is not that of a page of another origin.
      *
@@ -115,7 +121,7 @@ public final class Origins {
      * @param isLocal whether a process of this machine has connected to the address of this machine alone
      */
     public boolean permits(UnaryOperator<String> headers, String authority, boolean isLocal) {
-        String site = Objects.requireNonNullElse(headers.apply("sec-fetch-site"), "");
+        String site = Objects.requireNonNullElse(headers.apply(FETCH_SITE), "");
         String origin = Objects.requireNonNullElse(headers.apply("origin"), "");
         if ((site.isEmpty() && origin.isEmpty()) || permitted.contains(origin)) {
             return true;
