@@ -48,10 +48,10 @@ final class AdjacentValues implements Table.LazyVisitor {
     }
 
     /** Passes the rows of some keys to the receiver. The caller looks the others up. */
-    static void read(Table table, RowKeys rows, List<Versions.Found> keys, Receiver receiver) throws IOException {
+    static void read(Table table, RowKeys rows, List<KeyVersion> keys, Receiver receiver) throws IOException {
         List<Wanted> wanted = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            KeyVersion version = keys.get(i).version();
+            KeyVersion version = keys.get(i);
             if (!version.hasValue() && version.getBytes() <= VALUE_BYTES_MAX) {
                 wanted.add(new Wanted(version.getModRevision(), version.getChange(), i));
             }

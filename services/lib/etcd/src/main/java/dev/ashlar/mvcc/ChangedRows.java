@@ -10,12 +10,10 @@ final class ChangedRows {
     private static final int MULTIPLIER = 0x9e3779b1;
     private static final int ROWS_MIN = 8;
 
-    /** Capacity above which {@link #clear} releases the arrays: each of thousands of keyspaces has a table. */
-    private static final int KEPT_ROWS_MAX = 64;
-
     private static final byte[][] NO_ROWS = {};
     private static final int[] NO_NUMBERS = {};
 
+    private final int keptRowsMax;
     private byte[][] keys = NO_ROWS;
     private byte[][] values = NO_ROWS;
     private int[] hashes = NO_NUMBERS;
@@ -25,6 +23,11 @@ final class ChangedRows {
 
     private int count;
     private long bytes;
+
+    /** @param keptRowsMax capacity above which {@link #clear} releases the arrays */
+    ChangedRows(int keptRowsMax) {
+        this.keptRowsMax = keptRowsMax;
+    }
 
     int count() {
         return count;
@@ -68,7 +71,7 @@ final class ChangedRows {
     }
 
     void clear() {
-        if (keys.length > KEPT_ROWS_MAX) {
+        if (keys.length > keptRowsMax) {
             keys = NO_ROWS;
             values = NO_ROWS;
             hashes = NO_NUMBERS;

@@ -15,7 +15,7 @@ public record KeyRange(ByteString key, ByteString end) {
         return end.isEmpty();
     }
 
-    private boolean isOpen() {
+    boolean isOpen() {
         return end.equals(ZERO);
     }
 
@@ -37,6 +37,11 @@ public record KeyRange(ByteString key, ByteString end) {
             return other.isOneKey() && contains(other.key);
         }
         return compare(other.key, key) >= 0 && (isOpen() || (!other.isOpen() && compare(other.end, end) <= 0));
+    }
+
+    /** The part of this range above one of its keys. */
+    KeyRange after(ByteString last) {
+        return new KeyRange(last.concat(ZERO), end);
     }
 
     /** Lowest row of a kind that sorts by keys. */

@@ -54,6 +54,8 @@ public class Keyspace {
     protected KeyspaceCounters counters;
     final ReadBudget budget;
     private CachedChanges cache = CachedChanges.NONE;
+    /** Null while lists share no counts. */
+    private RangeCounts counts;
 
     Keyspace(Table table, int number, ReadBudget budget) throws IOException {
         this.command = new Overlay(table);
@@ -202,6 +204,12 @@ public class Keyspace {
         return this;
     }
 
+    /** Makes {@link #list} share the counts of ranges with other views, whose revisions have the same keys. */
+    public Keyspace countedBy(RangeCounts shared) {
+        counts = shared;
+        return this;
+    }
+
     /** Serves a range, or refuses it at a revision that cannot be read. */
     RangeResponse.Builder rangeOf(RangeRequest request) throws IOException {
         check(request);
@@ -226,7 +234,20 @@ public class Keyspace {
     public Applied list(RangeRequest request) throws IOException {
         checkThatOpen();
         check(request);
-        return RangeRead.list(versions, cache, budget, request, counters.getRevision());
+        ListEncoder encoder = new ListEncoder(command, rows, cache, budget);
+        Optional<Applied> encoded = PageRead.serves(request)
+                ? new PageRead(versions, budget, encoder, countsOf(request), request, revision()).run()
+                : RangeRead.encoded(versions, budget, encoder, request, revision());
+        if (encoded.isPresent()) {
+            return encoded.get();
+        }
+        budget.begin();
+        return range(request);
+    }
+
+    private RangeCounts.AtRevision countsOf(RangeRequest request) {
+        return (counts == null ? new RangeCounts() : counts)
+                .at(rows.keyspace(), request.getRevision() > 0 ? request.getRevision() : revision());
     }
 
     /** Serves a range with its first keys; see {@link RangeRead#part}. */

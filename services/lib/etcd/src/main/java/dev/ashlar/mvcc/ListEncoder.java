@@ -14,13 +14,18 @@ import com.google.protobuf.WireFormat;
 import dev.ashlar.etcd.proto.KeyChange;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyVersion;
+import dev.ashlar.etcd.proto.KeyVersionOrBuilder;
 import dev.ashlar.etcd.proto.RangeResponse;
 
 /**
  * Encoder of the field {@code kvs} of a range response, which copies values from the database straight into the response.
  *
- * <p>The row of a change begins with etcd's encoded {@code KeyValue}, and the key's version has the size of that row. So each
- * key gets a slot in advance. The row is copied there, its tag is replaced, and the next key overwrites its other fields.
+ * <ol>
+ *   <li>A key whose version has a copy of its value is encoded at once. A list of such keys is complete after its last key.
+ *   <li>Any other value is in the row of its change, which begins with etcd's encoded {@code KeyValue}. The key's version has
+ *       the size of that row, so the key gets a slot in advance. The row is copied there, its tag is replaced, and the next
+ *       key overwrites its other fields.
+ * </ol>
  */
 public final class ListEncoder {
     /**
@@ -32,107 +37,139 @@ public final class ListEncoder {
     private static final byte STORED_TAG = KeyChange.KV_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final byte LISTED_TAG = RangeResponse.KVS_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    /** The place of one key in the response. */
+    /** Sizes of the arrays for keys that are encoded at once. The largest fills one frame of HTTP/2. */
+    private static final int RUN_BYTES_MIN = 2 << 10;
+
+    private static final int RUN_BYTES_MAX = 16 << 10;
+    private static final int RUN_GROWTH = 4;
+
+    /** A place in the response: for the row of one change, or for a run of keys that are encoded already. */
     private static final class Slot {
-        Versions.Found found;
+        /** Null for a run. */
+        KeyVersion version;
+        /** Null for a row. */
+        ByteString run;
+
         byte[] piece;
         int offset;
         int capacity;
         boolean hasRow;
-        /** Size of the {@code KeyValue}, without its tag and length. */
+        /** Size of the row's {@code KeyValue}, without its tag and length. */
         int messageBytes;
     }
 
     private final Table table;
     private final RowKeys rows;
     private final CachedChanges cache;
-    private final Slot[] slots;
+    private final ReadBudget budget;
+    private final List<Slot> slots = new ArrayList<>();
+    private int storedRows;
+    private long storedBytes;
 
-    private ListEncoder(Table table, RowKeys rows, CachedChanges cache, List<Versions.Found> keys) {
+    private byte[] runs = {};
+    private CodedOutputStream out = CodedOutputStream.newInstance(runs);
+    private int runOffset;
+
+    ListEncoder(Table table, RowKeys rows, CachedChanges cache, ReadBudget budget) {
         this.table = table;
         this.rows = rows;
         this.cache = cache;
-        this.slots = new Slot[keys.size()];
-        for (int i = 0; i < slots.length; i++) {
-            Slot slot = new Slot();
-            slot.found = keys.get(i);
-            if (slot.found.version().hasValue()) {
-                slot.messageBytes = messageBytes(slot.found);
-                slot.capacity = fieldBytes(slot.messageBytes);
-            } else {
-                slot.capacity = Math.max(0, slot.found.version().getBytes());
-            }
-            slots[i] = slot;
+        this.budget = budget;
+    }
+
+    /** Adds a key with its value, which counts for the budget. Keeps neither argument, and does not read the table. */
+    void add(ByteString key, KeyVersionOrBuilder version) throws IOException {
+        if (version.hasValue()) {
+            int messageBytes = messageBytes(key, version, version.getValue());
+            budget.bytes(messageBytes);
+            write(key, version, version.getValue(), messageBytes);
+            return;
         }
+        endRun();
+        Slot slot = new Slot();
+        slot.version = version instanceof KeyVersion.Builder builder ? builder.build() : (KeyVersion) version;
+        slot.capacity = Math.max(0, version.getBytes());
+        slots.add(slot);
+        storedRows++;
+        storedBytes += slot.capacity;
+    }
+
+    /** Adds a key for {@code keys_only}. */
+    void addWithoutValue(ByteString key, KeyVersionOrBuilder version) throws IOException {
+        write(key, version, ByteString.EMPTY, messageBytes(key, version, ByteString.EMPTY));
     }
 
     /**
-     * Encodes keys with their values, and counts them for the budget.
+     * Reads the remaining values, counts them for the budget, and returns the field.
      *
-     * @return empty, with nothing counted, if the rows exceed the budget, or one is missing or not as its version describes
-     *     it. {@link Versions#values} then gives the exact result or error
+     * @return empty if their rows exceed the budget, or one is missing or not as its version describes it. {@link
+     *     Versions#values} then gives the exact result or error
      */
-    static Optional<ByteString> encode(
-            Table table, RowKeys rows, CachedChanges cache, ReadBudget budget, List<Versions.Found> keys)
-            throws IOException {
-        ListEncoder list = new ListEncoder(table, rows, cache, keys);
-        long bytes = 0;
-        for (Slot slot : list.slots) {
-            bytes += slot.capacity;
+    Optional<ByteString> finish() throws IOException {
+        endRun();
+        if (storedRows == 0) {
+            return Optional.of(
+                    ByteString.copyFrom(slots.stream().map(slot -> slot.run).toList()));
         }
-        if (bytes > budget.bytesMax()) {
+        if (storedBytes > budget.bytesMax()) {
             return Optional.empty();
         }
-        budget.expect(bytes, keys.size());
-        list.allocate();
-        list.copyWithoutLookups();
-        Optional<ByteString> encoded = list.fill();
+        budget.expect(storedBytes, storedRows);
+        allocate();
+        Optional<ByteString> encoded = copyRows() ? fill() : Optional.empty();
         if (encoded.isPresent()) {
-            for (Slot slot : list.slots) {
-                budget.bytes(slot.messageBytes);
-            }
+            slots.stream().filter(slot -> slot.run == null).forEach(slot -> budget.bytes(slot.messageBytes));
         }
         return encoded;
     }
 
-    private void allocate() {
-        for (int from = 0, to = 0; from < slots.length; from = to) {
-            int size = 0;
-            do {
-                slots[to].offset = size;
-                size += slots[to++].capacity;
-            } while (to < slots.length && size + slots[to].capacity <= PIECE_BYTES_MAX);
-            byte[] piece = new byte[size];
-            for (int i = from; i < to; i++) {
-                slots[i].piece = piece;
-            }
+    private void endRun() {
+        int end = out.getTotalBytesWritten();
+        if (end > runOffset) {
+            Slot slot = new Slot();
+            slot.capacity = end - runOffset;
+            slot.run = UnsafeByteOperations.unsafeWrap(runs, runOffset, slot.capacity);
+            slots.add(slot);
+            runOffset = end;
         }
     }
 
-    /** Fills the slots whose rows are cached, or adjacent in the database. */
-    private void copyWithoutLookups() throws IOException {
-        List<Slot> missing = new ArrayList<>();
-        List<Versions.Found> keys = new ArrayList<>();
-        for (Slot slot : slots) {
-            if (slot.found.version().hasValue()) {
-                continue;
-            }
-            slot.hasRow = cache.copy(slot.found.version(), slot.piece, slot.offset);
-            if (!slot.hasRow) {
-                missing.add(slot);
-                keys.add(slot.found);
-            }
+    private void allocate() {
+        for (int from = 0, to = 0; from < slots.size(); from = to) {
+            int size = 0;
+            do {
+                slots.get(to).offset = size;
+                size += slots.get(to++).capacity;
+            } while (to < slots.size() && size + slots.get(to).capacity <= PIECE_BYTES_MAX);
+            byte[] piece = new byte[size];
+            slots.subList(from, to).forEach(slot -> slot.piece = piece);
         }
-        AdjacentValues.read(table, rows, keys, (position, row) -> {
-            Slot slot = missing.get(position);
-            slot.hasRow = accept(slot, slot.offset, row.copyTo(slot.piece, slot.offset, slot.capacity));
-        });
+    }
+
+    /** Fills the slots of rows: from the cache, by scans, and by lookups. Returns whether each row has its expected length. */
+    private boolean copyRows() throws IOException {
+        List<Slot> uncached = slots.stream()
+                .filter(slot -> slot.run == null && !cache.copy(slot.version, slot.piece, slot.offset))
+                .toList();
+        AdjacentValues.read(
+                table, rows, uncached.stream().map(slot -> slot.version).toList(), (position, row) -> {
+                    Slot slot = uncached.get(position);
+                    slot.hasRow = accept(slot, row.copyTo(slot.piece, slot.offset, slot.capacity));
+                });
+        List<Slot> scattered = uncached.stream().filter(slot -> !slot.hasRow).toList();
+        return !new ParallelReads().all(scattered, 1, this::lookUp).contains(false);
+    }
+
+    /** Any thread: each slot has its own part of its array. */
+    private boolean lookUp(Slot slot) throws IOException {
+        byte[] key = rows.change(slot.version.getModRevision(), slot.version.getChange());
+        return accept(slot, table.copy(key, slot.piece, slot.offset, slot.capacity));
     }
 
     /** Returns whether a row from the database has the expected length, and then offers it to the cache. */
-    private boolean accept(Slot slot, int at, int length) {
+    private boolean accept(Slot slot, int length) {
         if (length == slot.capacity) {
-            cache.offer(slot.found.version(), slot.piece, at);
+            cache.offer(slot.version, slot.piece, slot.offset);
         }
         return length == slot.capacity;
     }
@@ -141,15 +178,17 @@ public final class ListEncoder {
     private Optional<ByteString> fill() throws IOException {
         List<ByteString> pieces = new ArrayList<>();
         int end = 0;
-        for (int i = 0; i < slots.length; i++) {
-            Slot slot = slots[i];
-            if (slot.found.version().hasValue()) {
-                writeVersion(slot, end);
-            } else if (!copyRow(slot, end) || !convertRow(slot, end)) {
+        for (int i = 0; i < slots.size(); i++) {
+            Slot slot = slots.get(i);
+            if (slot.run != null) {
+                slot.run.copyTo(slot.piece, end);
+                end += slot.capacity;
+            } else if (convertRow(slot, end)) {
+                end += fieldBytes(slot.messageBytes);
+            } else {
                 return Optional.empty();
             }
-            end += fieldBytes(slot.messageBytes);
-            if (i + 1 == slots.length || slots[i + 1].offset == 0) {
+            if (i + 1 == slots.size() || slots.get(i + 1).offset == 0) {
                 pieces.add(UnsafeByteOperations.unsafeWrap(slot.piece, 0, end));
                 end = 0;
             }
@@ -157,20 +196,11 @@ public final class ListEncoder {
         return Optional.of(ByteString.copyFrom(pieces));
     }
 
-    private boolean copyRow(Slot slot, int at) throws IOException {
-        if (!slot.hasRow) {
-            KeyVersion version = slot.found.version();
-            byte[] key = rows.change(version.getModRevision(), version.getChange());
-            return accept(slot, at, table.copy(key, slot.piece, at, slot.capacity));
-        }
+    /** Moves a row, and turns it into an element of the list. Throws, as a parser does, if its fields are damaged. */
+    private static boolean convertRow(Slot slot, int at) throws IOException {
         if (at != slot.offset) {
             System.arraycopy(slot.piece, slot.offset, slot.piece, at, slot.capacity);
         }
-        return true;
-    }
-
-    /** Turns a row into an element of the list. Throws, as a parser does, if its fields are damaged. */
-    private static boolean convertRow(Slot slot, int at) throws IOException {
         CodedInputStream in = CodedInputStream.newInstance(slot.piece, at, slot.capacity);
         if (in.readTag() != STORED_TAG) {
             return false;
@@ -187,40 +217,44 @@ public final class ListEncoder {
         return isCanonical;
     }
 
-    /** Writes the bytes of {@link Versions#keyValue} with the version's copy of its value, without building the message. */
-    private static void writeVersion(Slot slot, int at) throws IOException {
-        KeyVersion version = slot.found.version();
-        CodedOutputStream out = CodedOutputStream.newInstance(slot.piece, at, slot.capacity);
+    /** Writes the bytes of {@link Versions#keyValue} with a value, without building the message. */
+    private void write(ByteString key, KeyVersionOrBuilder version, ByteString value, int messageBytes)
+            throws IOException {
+        if (out.spaceLeft() < fieldBytes(messageBytes)) {
+            endRun();
+            int capacity = Math.clamp((long) RUN_GROWTH * runs.length, RUN_BYTES_MIN, RUN_BYTES_MAX);
+            runs = new byte[Math.max(capacity, fieldBytes(messageBytes))];
+            out = CodedOutputStream.newInstance(runs);
+            runOffset = 0;
+        }
         out.writeRawByte(LISTED_TAG);
-        out.writeUInt32NoTag(slot.messageBytes);
-        write(out, KeyValue.KEY_FIELD_NUMBER, slot.found.key());
-        write(out, KeyValue.CREATE_REVISION_FIELD_NUMBER, version.getCreateRevision());
-        write(out, KeyValue.MOD_REVISION_FIELD_NUMBER, version.getModRevision());
-        write(out, KeyValue.VERSION_FIELD_NUMBER, version.getVersion());
-        write(out, KeyValue.VALUE_FIELD_NUMBER, version.getValue());
-        write(out, KeyValue.LEASE_FIELD_NUMBER, version.getLease());
-        out.checkNoSpaceLeft();
+        out.writeUInt32NoTag(messageBytes);
+        write(KeyValue.KEY_FIELD_NUMBER, key);
+        write(KeyValue.CREATE_REVISION_FIELD_NUMBER, version.getCreateRevision());
+        write(KeyValue.MOD_REVISION_FIELD_NUMBER, version.getModRevision());
+        write(KeyValue.VERSION_FIELD_NUMBER, version.getVersion());
+        write(KeyValue.VALUE_FIELD_NUMBER, value);
+        write(KeyValue.LEASE_FIELD_NUMBER, version.getLease());
     }
 
-    private static void write(CodedOutputStream out, int field, ByteString bytes) throws IOException {
+    private void write(int field, ByteString bytes) throws IOException {
         if (!bytes.isEmpty()) {
             out.writeBytes(field, bytes);
         }
     }
 
-    private static void write(CodedOutputStream out, int field, long number) throws IOException {
+    private void write(int field, long number) throws IOException {
         if (number != 0) {
             out.writeInt64(field, number);
         }
     }
 
-    private static int messageBytes(Versions.Found found) {
-        KeyVersion version = found.version();
-        return size(found.key())
+    private static int messageBytes(ByteString key, KeyVersionOrBuilder version, ByteString value) {
+        return size(key)
                 + size(version.getCreateRevision())
                 + size(version.getModRevision())
                 + size(version.getVersion())
-                + size(version.getValue())
+                + size(value)
                 + size(version.getLease());
     }
 

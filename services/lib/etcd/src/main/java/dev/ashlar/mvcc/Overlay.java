@@ -12,15 +12,23 @@ import java.util.function.BiConsumer;
 
 /** Changes in memory over a table that does not have them yet. Not thread-safe. */
 public final class Overlay implements Table.Changing {
+    /** Each of thousands of keyspaces has an overlay, so it keeps little memory. */
+    private static final int KEPT_ROWS_MAX = 64;
 
     private final Table below;
-    private final ChangedRows changes = new ChangedRows();
+    private final ChangedRows changes;
 
     /** The numbers of the rows that were changed before the last scan, by key. Most commands make no scan. */
     private final TreeMap<byte[], Integer> sorted = new TreeMap<>(Arrays::compareUnsigned);
 
     public Overlay(Table below) {
+        this(below, KEPT_ROWS_MAX);
+    }
+
+    /** @param keptRowsMax number of rows for which room is kept after {@link #clear} */
+    public Overlay(Table below, int keptRowsMax) {
         this.below = below;
+        this.changes = new ChangedRows(keptRowsMax);
     }
 
     @Override

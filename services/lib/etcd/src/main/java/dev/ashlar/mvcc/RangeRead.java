@@ -21,7 +21,7 @@ import dev.ashlar.etcd.proto.RangeResponse;
  */
 final class RangeRead {
     /** What a key costs in memory beside its bytes. */
-    private static final int KEY_OVERHEAD_BYTES = 64;
+    static final int KEY_OVERHEAD_BYTES = 64;
     /** Limits for a part of an answer. */
     private static final int PART_KEYS = 10_000;
 
@@ -38,10 +38,6 @@ final class RangeRead {
     private long count;
     private long partBytes;
     private long copiedBytes;
-    /** Null unless the keys and values are to be encoded. */
-    private CachedChanges cache;
-
-    private Optional<ByteString> encodedKvs = Optional.empty();
 
     private RangeRead(Versions versions, ReadBudget budget, RangeRequest request) {
         this.versions = versions;
@@ -52,16 +48,25 @@ final class RangeRead {
 
     /** Runs a request whose revision, if it has one, exists. */
     static RangeResponse.Builder run(Versions versions, ReadBudget budget, RangeRequest request) throws IOException {
-        return new RangeRead(versions, budget, request).run();
+        RangeRead read = new RangeRead(versions, budget, request);
+        RangeResponse.Builder answer = RangeResponse.newBuilder();
+        List<Versions.Found> keys = read.select(answer);
+        return request.getCountOnly() ? answer : read.add(keys, answer);
     }
 
-    /** As {@link #run}, with the keys and values encoded where possible. */
-    static Applied list(Versions versions, CachedChanges cache, ReadBudget budget, RangeRequest request, long revision)
+    /** As {@link #run}, with the keys and values encoded. Returns empty if the {@linkplain ListEncoder#finish encoder} does. */
+    static Optional<Applied> encoded(
+            Versions versions, ReadBudget budget, ListEncoder encoder, RangeRequest request, long revision)
             throws IOException {
-        RangeRead read = new RangeRead(versions, budget, request);
-        read.cache = cache;
-        RangeResponse rest = read.run().build();
-        return new Applied(rest, revision, read.encodedKvs.orElse(ByteString.EMPTY));
+        RangeResponse.Builder rest = RangeResponse.newBuilder();
+        for (Versions.Found one : new RangeRead(versions, budget, request).select(rest)) {
+            if (request.getKeysOnly()) {
+                encoder.addWithoutValue(one.key(), one.version());
+            } else {
+                encoder.add(one.key(), one.version());
+            }
+        }
+        return encoder.finish().map(kvs -> new Applied(rest.build(), revision, kvs));
     }
 
     /** Answers with the first keys, about a mebibyte of them, and with whether there are more. Does not count them. */
@@ -70,7 +75,7 @@ final class RangeRead {
     }
 
     private RangeResponse.Builder part() throws IOException {
-        long most = Math.min(limit(), PART_KEYS);
+        long most = Math.min(limit(request), PART_KEYS);
         RangeResponse.Builder answer = RangeResponse.newBuilder();
         visit(one -> {
             if (found.size() == most || partBytes >= PART_BYTES) {
@@ -98,10 +103,6 @@ final class RangeRead {
             keys.forEach(one -> answer.addKvs(Versions.keyValue(one.key(), one.version())));
             return answer;
         }
-        encodedKvs = cache != null ? versions.encodedValues(keys, cache) : Optional.empty();
-        if (encodedKvs.isPresent()) {
-            return answer;
-        }
         long bytes = 0;
         for (Versions.Found one : keys) {
             bytes += one.version().getBytes();
@@ -110,9 +111,12 @@ final class RangeRead {
         return answer.addAllKvs(versions.values(keys));
     }
 
-    private RangeResponse.Builder run() throws IOException {
+    /** Returns the keys of the response, and sets its fields {@code count} and {@code more}. */
+    private List<Versions.Found> select(RangeResponse.Builder answer) throws IOException {
         // Without order and filters, the first keys are the answer, and the others only count.
-        long needed = request.getCountOnly() ? 0 : isInOrder() && !isFiltered(request) ? limit() : Long.MAX_VALUE;
+        long needed = request.getCountOnly()
+                ? 0
+                : isInOrder(request) && !isFiltered(request) ? limit(request) : Long.MAX_VALUE;
         Versions.Visitor take = one -> {
             if (found.size() < needed) {
                 budget.bytes(one.key().size() + KEY_OVERHEAD_BYTES);
@@ -122,37 +126,40 @@ final class RangeRead {
             return true;
         };
         visit(take);
-        RangeResponse.Builder answer = RangeResponse.newBuilder().setCount(count);
+        answer.setCount(count);
         if (request.getCountOnly()) {
-            return answer;
+            return List.of();
         }
         boolean whole = found.size() == count;
         if (isFiltered(request)) {
             found = found.stream().filter(one -> isWanted(one.version())).toList();
         }
-        if (!isInOrder()) {
+        if (!isInOrder(request)) {
             found = found.stream().sorted(order()).toList();
         }
-        int taken = (int) Math.min(limit(), found.size());
-        return add(found.subList(0, taken), answer).setMore(taken < found.size() || !whole);
+        int taken = (int) Math.min(limit(request), found.size());
+        answer.setMore(taken < found.size() || !whole);
+        return found.subList(0, taken);
     }
 
     private void visit(Versions.Visitor take) throws IOException {
         if (request.getRevision() > 0) {
-            versions.at(request.getRevision(), range, take);
+            versions.at(request.getRevision(), range, Long.MAX_VALUE, take);
         } else if (range.isOneKey()) {
             Optional<KeyVersion> newest = versions.newest(range.key());
-            newest.ifPresent(version -> take.visit(new Versions.Found(range.key(), version)));
+            if (newest.isPresent()) {
+                take.visit(new Versions.Found(range.key(), newest.get()));
+            }
         } else {
             versions.newestIn(range, take);
         }
     }
 
-    private long limit() {
+    static long limit(RangeRequest request) {
         return request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
     }
 
-    private boolean isInOrder() {
+    static boolean isInOrder(RangeRequest request) {
         return request.getSortTarget() == SortTarget.KEY && request.getSortOrder() != SortOrder.DESCEND;
     }
 

@@ -1,11 +1,16 @@
 package dev.ashlar.mvcc;
 
-import java.nio.ByteBuffer;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalInt;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+
+import dev.ashlar.etcd.proto.KeyVersion;
 
 /**
  * Layout of a keyspace's rows. A row's key begins with {@value #KEYSPACES}, the number of the keyspace (4 bytes) and one
@@ -51,6 +56,9 @@ public final class RowKeys {
     private static final int END_OF_KEY = 1;
     private static final int ZERO_OF_KEY = 0xff;
 
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private final int keyspace;
 
     public RowKeys(int keyspace) {
@@ -68,47 +76,56 @@ public final class RowKeys {
 
     /** First row that a keyspace can have. */
     public byte[] first() {
-        return row((byte) 0, 0).array();
+        return row((byte) 0, 0);
     }
 
     /** First row after all of a keyspace. */
     public byte[] last() {
-        return row((byte) -1, 0).array();
+        return row((byte) -1, 0);
     }
 
-    private ByteBuffer row(byte kind, int more) {
-        return ByteBuffer.allocate(PREFIX_BYTES + more)
-                .put(KEYSPACES)
-                .putInt(keyspace)
-                .put(kind);
+    /** A row with its prefix, and with room for {@code more} bytes. */
+    private byte[] row(byte kind, int more) {
+        byte[] row = new byte[PREFIX_BYTES + more];
+        row[0] = KEYSPACES;
+        INT.set(row, 1, keyspace);
+        row[PREFIX_BYTES - 1] = kind;
+        return row;
     }
 
     public byte[] counters() {
-        return row(COUNTERS, 0).array();
+        return row(COUNTERS, 0);
     }
 
     byte[] marks() {
-        return row(MARKS, 0).array();
+        return row(MARKS, 0);
     }
 
     public byte[] users() {
-        return row(USERS, 0).array();
+        return row(USERS, 0);
     }
 
     public byte[] change(long revision, int change) {
-        return row(CHANGE, PLACE_BYTES).putLong(revision).putInt(change).array();
+        return endingWithPlace(row(CHANGE, PLACE_BYTES), revision, change);
+    }
+
+    /** The row that has the value of a version; empty if the version has a copy of it. */
+    public Optional<byte[]> valueOf(KeyVersion version) {
+        return version.hasValue()
+                ? Optional.empty()
+                : Optional.of(change(version.getModRevision(), version.getChange()));
     }
 
     public byte[] newest(ByteString key) {
-        return withKey(row(NEWEST, key.size()), key);
+        return endingWithKey(row(NEWEST, key.size()), key);
     }
 
     public byte[] lease(long lease) {
-        return row(LEASE, Long.BYTES).putLong(lease).array();
+        return withNumber(row(LEASE, Long.BYTES), PREFIX_BYTES, lease);
     }
 
     byte[] attached(long lease, ByteString key) {
-        return withKey(row(ATTACHED, Long.BYTES + key.size()).putLong(lease), key);
+        return endingWithKey(withNumber(row(ATTACHED, Long.BYTES + key.size()), PREFIX_BYTES, lease), key);
     }
 
     /** First row after those of a lease's keys. */
@@ -117,57 +134,59 @@ public final class RowKeys {
     }
 
     byte[] expiry(long expiresAtMs, long lease) {
-        return row(EXPIRY, 2 * Long.BYTES).putLong(expiresAtMs).putLong(lease).array();
-    }
-
-    private static byte[] withKey(ByteBuffer row, ByteString key) {
-        key.copyTo(row);
-        return row.array();
+        byte[] row = withNumber(row(EXPIRY, 2 * Long.BYTES), PREFIX_BYTES, expiresAtMs);
+        return withNumber(row, PREFIX_BYTES + Long.BYTES, lease);
     }
 
     public byte[] older(ByteString key, long revision, int change) {
-        byte[] escaped = escaped(key);
-        return row(OLDER, escaped.length + 2 + PLACE_BYTES)
-                .put(escaped)
-                .put((byte) 0)
-                .put((byte) END_OF_KEY)
-                .putLong(revision)
-                .putInt(change)
-                .array();
+        byte[] row = escaped(key, 2 + PLACE_BYTES);
+        row[row.length - PLACE_BYTES - 1] = END_OF_KEY;
+        return endingWithPlace(row, revision, change);
     }
 
     /** Lowest row of a kind that sorts by keys, from a key on. */
     public byte[] from(byte kind, ByteString key) {
-        byte[] rest = kind == OLDER ? escaped(key) : key.toByteArray();
-        return row(kind, rest.length).put(rest).array();
+        return kind == OLDER ? escaped(key, 0) : endingWithKey(row(kind, key.size()), key);
     }
 
     /** First row after all rows of a kind. */
     public byte[] end(byte kind) {
-        return row((byte) (kind + 1), 0).array();
+        return row((byte) (kind + 1), 0);
     }
 
-    private static byte[] escaped(ByteString key) {
-        int zeros = zeros(key);
-        if (zeros == 0) {
-            return key.toByteArray();
-        }
-        byte[] escaped = new byte[key.size() + zeros];
-        int at = 0;
-        for (byte next : key.toByteArray()) {
-            escaped[at++] = next;
+    private static byte[] withNumber(byte[] row, int offset, long number) {
+        LONG.set(row, offset, number);
+        return row;
+    }
+
+    private static byte[] endingWithKey(byte[] row, ByteString key) {
+        key.copyTo(row, row.length - key.size());
+        return row;
+    }
+
+    private static byte[] endingWithPlace(byte[] row, long revision, int change) {
+        INT.set(row, row.length - Integer.BYTES, change);
+        return withNumber(row, row.length - PLACE_BYTES, revision);
+    }
+
+    /** A row of {@link #OLDER} with a key, and with {@code more} zero bytes after it. */
+    private byte[] escaped(ByteString key, int more) {
+        byte[] row = row(OLDER, key.size() + zeros(key) + more);
+        for (int i = 0, at = PREFIX_BYTES; i < key.size(); i++) {
+            byte next = key.byteAt(i);
+            row[at++] = next;
             if (next == 0) {
-                escaped[at++] = (byte) ZERO_OF_KEY;
+                row[at++] = (byte) ZERO_OF_KEY;
             }
         }
-        return escaped;
+        return row;
     }
 
     /** Number of the zero bytes of a key, each of which takes two bytes in a row of {@link #OLDER}. */
     static int zeros(ByteString key) {
         int zeros = 0;
-        for (byte next : key.toByteArray()) {
-            zeros += next == 0 ? 1 : 0;
+        for (int i = 0; i < key.size(); i++) {
+            zeros += key.byteAt(i) == 0 ? 1 : 0;
         }
         return zeros;
     }
@@ -179,7 +198,7 @@ public final class RowKeys {
 
     /** The keyspace of a row of {@link #NEWEST}; empty for any other row of the shard. */
     static OptionalInt keyspaceOfNewest(byte[] row) {
-        return isNewest(row) ? OptionalInt.of(ByteBuffer.wrap(row).getInt(1)) : OptionalInt.empty();
+        return isNewest(row) ? OptionalInt.of((int) INT.get(row, 1)) : OptionalInt.empty();
     }
 
     /** The key in a row of {@link #NEWEST}. */
@@ -196,11 +215,11 @@ public final class RowKeys {
     }
 
     public static int keyspaceOfChange(byte[] row) {
-        return ByteBuffer.wrap(row).getInt(1);
+        return (int) INT.get(row, 1);
     }
 
     public static long revisionOfChange(byte[] row) {
-        return ByteBuffer.wrap(row).getLong(PREFIX_BYTES);
+        return (long) LONG.get(row, PREFIX_BYTES);
     }
 
     /** As {@link #keyOfNewest}, in an array. */
@@ -226,12 +245,12 @@ public final class RowKeys {
 
     /** The lease in a row of {@link #EXPIRY} or {@link #LEASE}: its last number. */
     static long lastNumber(byte[] row) {
-        return ByteBuffer.wrap(row, row.length - Long.BYTES, Long.BYTES).getLong();
+        return (long) LONG.get(row, row.length - Long.BYTES);
     }
 
     /** The time in a row of {@link #EXPIRY}. */
     static long expiresAtMs(byte[] row) {
-        return ByteBuffer.wrap(row, PREFIX_BYTES, Long.BYTES).getLong();
+        return (long) LONG.get(row, PREFIX_BYTES);
     }
 
     /** The first row after this one. */

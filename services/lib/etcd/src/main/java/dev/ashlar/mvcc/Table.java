@@ -1,11 +1,22 @@
 package dev.ashlar.mvcc;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Rows of a database, sorted by their keys as unsigned bytes. */
 public interface Table {
     Optional<byte[]> get(byte[] key) throws IOException;
+
+    /** Reads several rows, in the order of the list. Rows that share a block of the database cost one read. */
+    default List<Optional<byte[]>> getAll(List<byte[]> keys) throws IOException {
+        List<Optional<byte[]>> rows = new ArrayList<>(keys.size());
+        for (byte[] key : keys) {
+            rows.add(get(key));
+        }
+        return rows;
+    }
 
     /** The beginning of a row, and the length of the whole. {@code bytes} may be longer or shorter than that. */
     @SuppressWarnings("ArrayRecordComponent") // Short-lived, and never compared.

@@ -7,7 +7,7 @@ import dev.ashlar.etcd.proto.KeyVersion;
 import dev.ashlar.etcd.proto.SavedRow;
 
 /**
- * Row of a backup whose value is read on demand. Threads may read such rows together if their table allows that.
+ * Row of a backup whose value is read on demand.
  *
  * @param version empty unless the row is a key
  */

@@ -25,6 +25,12 @@ public final class Versions {
 
     private static final int FOUND_BYTES = 160;
 
+    /** Fewest keys in a window, since many of them may not have existed at the revision. */
+    private static final int WINDOW_KEYS_MIN = 128;
+
+    /** Size of a version's row with the largest copy of a value, unless its content type is long. */
+    private static final int ROW_BYTES = Revision.COPIED_VALUE_BYTES_MAX + 256;
+
     /** Versions of one key after which a read seeks. Two seeks cost about as much as this many steps. */
     private static final int STEPS_IN_KEY_MAX = 16;
 
@@ -34,7 +40,12 @@ public final class Versions {
     /** Receiver of keys in their order. Must not read the table. */
     interface Visitor {
         /** Returns whether the search goes on. */
-        boolean visit(Found found);
+        boolean visit(Found found) throws IOException;
+    }
+
+    /** As {@link Visitor}, for a version that is valid only during the call. */
+    interface Peek {
+        boolean visit(ByteString key, KeyVersionOrBuilder version) throws IOException;
     }
 
     private final Table table;
@@ -55,16 +66,16 @@ public final class Versions {
 
     /** Parses a row, which must not be changed afterwards: the version's value is a part of it, not a copy. */
     public static KeyVersion version(byte[] row) throws InvalidProtocolBufferException {
-        return KeyVersion.parser().parseFrom(aliasing(row));
+        return KeyVersion.parser().parseFrom(aliasing(UnsafeByteOperations.unsafeWrap(row)));
     }
 
     /** As {@link #version}, for the row of a change. */
     static KeyChange parseChange(byte[] row) throws InvalidProtocolBufferException {
-        return KeyChange.parser().parseFrom(aliasing(row));
+        return KeyChange.parser().parseFrom(aliasing(UnsafeByteOperations.unsafeWrap(row)));
     }
 
-    private static CodedInputStream aliasing(byte[] row) {
-        CodedInputStream in = UnsafeByteOperations.unsafeWrap(row).newCodedInput();
+    private static CodedInputStream aliasing(ByteString row) {
+        CodedInputStream in = row.newCodedInput();
         in.enableAliasing(true);
         return in;
     }
@@ -100,7 +111,7 @@ public final class Versions {
     List<KeyValue> values(List<Found> keys) throws IOException {
         KeyValue[] values = new KeyValue[keys.size()];
         if (!budget.isForCommands()) {
-            AdjacentValues.read(table, rows, keys, (position, row) -> {
+            AdjacentValues.read(table, rows, keys.stream().map(Found::version).toList(), (position, row) -> {
                 values[position] = parseChange(row.bytes()).getKv();
                 budget.bytes(values[position].getSerializedSize());
             });
@@ -111,11 +122,6 @@ public final class Versions {
             }
         }
         return Arrays.asList(values);
-    }
-
-    /** As {@link #values}, by {@link ListEncoder#encode}. */
-    Optional<ByteString> encodedValues(List<Found> keys, CachedChanges cache) throws IOException {
-        return ListEncoder.encode(table, rows, cache, budget, keys);
     }
 
     /** A key with the value that it had in a version; empty when a compaction has deleted the value. */
@@ -156,13 +162,40 @@ public final class Versions {
         if (range.isOneKey()) {
             budget.row();
             Optional<KeyVersion> newest = newest(range.key());
-            newest.ifPresent(version -> visitor.visit(new Found(range.key(), version)));
+            if (newest.isPresent()) {
+                visitor.visit(new Found(range.key(), newest.get()));
+            }
         } else if (!range.isEmpty()) {
             table.scan(range.low(rows, RowKeys.NEWEST), range.high(rows, RowKeys.NEWEST), (row, value) -> {
                 budget.row();
                 return visitor.visit(new Found(RowKeys.keyOfNewest(row), version(value)));
             });
         }
+    }
+
+    /** As {@link #newestIn(KeyRange, Visitor)}, through one buffer and one builder for all keys. */
+    void peekNewest(KeyRange range, Peek visitor) throws IOException {
+        byte[] buffer = new byte[ROW_BYTES];
+        KeyVersion.Builder version = KeyVersion.newBuilder();
+        table.scanLazily(range.low(rows, RowKeys.NEWEST), range.high(rows, RowKeys.NEWEST), (row, value) -> {
+            budget.row();
+            int length = value.copyTo(buffer, 0, ROW_BYTES);
+            CodedInputStream in =
+                    aliasing(UnsafeByteOperations.unsafeWrap(length <= ROW_BYTES ? buffer : value.bytes(), 0, length));
+            version.clear().mergeFrom(in);
+            in.checkLastTagWas(0);
+            return visitor.visit(RowKeys.keyOfNewest(row), version);
+        });
+    }
+
+    /** Counts up to {@code max} keys that exist in a range, without reading their versions. */
+    long countNewest(KeyRange range, long max) throws IOException {
+        long[] keys = {0};
+        table.scanLazily(range.low(rows, RowKeys.NEWEST), range.high(rows, RowKeys.NEWEST), (_, _) -> {
+            budget.row();
+            return ++keys[0] < max;
+        });
+        return keys[0];
     }
 
     /** Keys that exist in a range, without the copies of their values. */
@@ -193,11 +226,16 @@ public final class Versions {
         return found;
     }
 
-    /** Visits the keys that existed in a range at a revision. Memory and effort are those of the visited keys. */
-    void at(long revision, KeyRange range, Visitor visitor) throws IOException {
+    /**
+     * Visits the keys that existed in a range at a revision. Memory and effort are those of the visited keys.
+     *
+     * @param wantedKeys how many keys the visitor will take at most, which limits the read-ahead. A command must pass {@link
+     *     Long#MAX_VALUE}: the number of rows that it visits is part of the data format
+     */
+    void at(long revision, KeyRange range, long wantedKeys, Visitor visitor) throws IOException {
         Optional<KeyRange> rest = Optional.of(range).filter(keys -> !keys.isEmpty());
         while (rest.isPresent()) {
-            Window window = new Window(revision, rest.get());
+            Window window = new Window(revision, rest.get(), Math.max(WINDOW_KEYS_MIN, wantedKeys));
             rest = window.visit(visitor) ? window.rest() : Optional.empty();
         }
     }
@@ -214,9 +252,11 @@ public final class Versions {
         private ByteString lastKey = ByteString.EMPTY;
         private int stepsInKey;
         private long bytes;
+        private long keysLeft;
         private boolean goesOn = true;
 
-        Window(long revision, KeyRange range) throws IOException {
+        Window(long revision, KeyRange range, long keysMax) throws IOException {
+            this.keysLeft = keysMax;
             this.revision = revision;
             this.range = range;
             byte[] high = range.high(rows, RowKeys.OLDER);
@@ -242,7 +282,7 @@ public final class Versions {
         private boolean add(byte[] row, byte[] value) throws IOException {
             ByteString key = RowKeys.keyOfOlder(row);
             if (!key.equals(lastKey)) {
-                if (bytes >= WINDOW_BYTES) {
+                if (bytes >= WINDOW_BYTES || keysLeft-- == 0) {
                     next = Optional.of(key);
                     return false;
                 }

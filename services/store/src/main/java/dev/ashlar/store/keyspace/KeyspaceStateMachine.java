@@ -42,6 +42,9 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
                     KeyspaceCommand.RequestCase.values())
             .collect(Collectors.toMap(kind -> kind, kind -> kind.name().toLowerCase(Locale.ROOT)));
 
+    /** Rows of a turn under load: four for each of about a hundred puts. */
+    private static final int USUAL_TURN_ROWS = 512;
+
     /** Changes of this turn, over the written rows. */
     private final Overlay turn;
 
@@ -69,7 +72,7 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
         super(resources, directory, firstVersion, newestVersion);
         this.cache = cache;
         batch().include(rows);
-        this.turn = new Overlay(new WrittenRows(database(), cache, () -> stateInCache));
+        this.turn = new Overlay(new WrittenRows(database(), cache, () -> stateInCache), USUAL_TURN_ROWS);
     }
 
     /** The reader of the written state. */
@@ -206,9 +209,12 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
         public Optional<byte[]> get(byte[] key) throws IOException {
             // The cache has no copies of values, and what a command reads must not depend on the cache (S3).
             Optional<byte[]> row = turn.get(key);
-            return RowKeys.isNewest(key)
-                    ? row.map(bytes -> Arrays.copyOf(bytes, Versions.bytesWithoutValue(bytes)))
-                    : row;
+            return RowKeys.isNewest(key) ? row.map(Turn::withoutValue) : row;
+        }
+
+        private static byte[] withoutValue(byte[] row) {
+            int length = Versions.bytesWithoutValue(row);
+            return length == row.length ? row : Arrays.copyOf(row, length);
         }
 
         @Override

@@ -84,6 +84,7 @@ public class KeyspaceStateReader implements KeyspaceReader {
         long stamp = epoch.stamp();
         try (StateView view = database.openView()) {
             Keyspace keyspace = Keyspace.view(rowsOf(view), number);
+            epoch.counts(stamp, view.origin()).ifPresent(keyspace::countedBy);
             return read.from(keyspace.cachedBy(epoch.of(stamp, view.origin(), number, keyspace.revision())));
         }
     }

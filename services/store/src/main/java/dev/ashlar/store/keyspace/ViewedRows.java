@@ -1,6 +1,7 @@
 package dev.ashlar.store.keyspace;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import dev.ashlar.raft.state.RocksStateMachine.Walk;
@@ -20,7 +21,18 @@ final class ViewedRows extends RocksRows {
 
     @Override
     public Optional<byte[]> get(byte[] key) throws IOException {
-        return Optional.ofNullable(fillsCache ? database.get(view, key) : database.getCold(view, key));
+        return fillsCache
+                ? Optional.ofNullable(database.get(view, key))
+                : getAll(List.of(key)).getFirst();
+    }
+
+    @Override
+    public List<Optional<byte[]>> getAll(List<byte[]> keys) throws IOException {
+        return fillsCache
+                ? super.getAll(keys)
+                : database.getCold(view, keys).stream()
+                        .map(Optional::ofNullable)
+                        .toList();
     }
 
     @Override

@@ -18,7 +18,8 @@ import dev.ashlar.etcd.proto.SavedRow;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Keyspaces;
-import dev.ashlar.mvcc.Table;
+import dev.ashlar.mvcc.RowKeys;
+import dev.ashlar.mvcc.UnreadRow;
 import dev.ashlar.raft.state.Hash64;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.raft.state.StateView;
@@ -44,8 +45,7 @@ public final class KvView implements AutoCloseable {
 
     private final ShardReader shard;
     private final StateView view;
-    private final Table rows;
-    private final ParallelReads values = new ParallelReads(System::nanoTime);
+    private final ReadAhead rows;
     private final long index;
     private final long revision;
     private final long timeMs;
@@ -54,7 +54,7 @@ public final class KvView implements AutoCloseable {
     KvView(ShardReader shard, StateView view, long index, long revision, long timeMs) {
         this.shard = shard;
         this.view = view;
-        this.rows = shard.coldRowsOf(view);
+        this.rows = new ReadAhead(shard.coldRowsOf(view));
         this.index = index;
         this.revision = revision;
         this.timeMs = timeMs;
@@ -91,7 +91,10 @@ public final class KvView implements AutoCloseable {
             if (part.isEmpty()) {
                 break;
             }
-            values.all(part, KvView::item).forEach(item -> item.ifPresent(items::add));
+            rows.load(part.stream().flatMap(key -> key.value().row().stream()).toList());
+            for (StoredKey key : part) {
+                item(key).ifPresent(items::add);
+            }
             last = Optional.of(part.getLast().name());
         }
         return items;
@@ -180,23 +183,33 @@ public final class KvView implements AutoCloseable {
         Keyspace keyspace = Keyspace.view(rows, number);
         Optional<TableSource> table = keyTable(number);
         boolean hasCopies = table.isEmpty() && number == Keyspaces.DEFAULT && keyspace.isJoined();
-        KeySource keys = keys();
-        return values.all(keyspace.saved(last), unread -> {
-            SavedRow row = unread.content().read();
-            KeyValue kv = row.getKey().getKv();
-            if (!row.hasKey() || kv.getValue().size() > Limits.VALUE_BYTES_MAX) {
-                return new Saved(row, Optional.empty(), false);
-            }
-            byte[] name = kv.getKey().toByteArray();
-            if (table.isEmpty()) {
-                return new Saved(
-                        row,
-                        Optional.empty(),
-                        hasCopies && keys.get(name).filter(KvView::hasTtl).isPresent());
-            }
-            StoredKey key = table.get().stored(name, unread.version().orElseThrow(), kv.getValue()::toByteArray);
-            return new Saved(row, item(key), hasTtl(key));
-        });
+        List<UnreadRow> part = keyspace.saved(last);
+        RowKeys layout = new RowKeys(number);
+        rows.load(part.stream()
+                .flatMap(unread -> unread.version().flatMap(layout::valueOf).stream())
+                .toList());
+        List<Saved> saved = new ArrayList<>(part.size());
+        for (UnreadRow unread : part) {
+            saved.add(read(unread, table, hasCopies));
+        }
+        return saved;
+    }
+
+    private Saved read(UnreadRow unread, Optional<TableSource> table, boolean hasCopies) throws IOException {
+        SavedRow row = unread.content().read();
+        KeyValue kv = row.getKey().getKv();
+        if (!row.hasKey() || kv.getValue().size() > Limits.VALUE_BYTES_MAX) {
+            return new Saved(row, Optional.empty(), false);
+        }
+        byte[] name = kv.getKey().toByteArray();
+        if (table.isEmpty()) {
+            return new Saved(
+                    row,
+                    Optional.empty(),
+                    hasCopies && keys().get(name).filter(KvView::hasTtl).isPresent());
+        }
+        StoredKey key = table.get().stored(name, unread.version().orElseThrow(), kv.getValue()::toByteArray);
+        return new Saved(row, item(key), hasTtl(key));
     }
 
     private static boolean hasTtl(StoredKey key) {
@@ -268,7 +281,6 @@ public final class KvView implements AutoCloseable {
 
     @Override
     public void close() {
-        values.close();
         view.close();
     }
 }

@@ -109,6 +109,26 @@ class EncodedListTest {
     }
 
     @Test
+    void theCountsOfPagesEndWithTheirDatabase() throws IOException {
+        try (KvFixture kv = cached(KvFixture.Rules.SHARED_TABLE);
+                KvFixture other = new KvFixture()) {
+            for (int i = 0; i < 4; i++) {
+                kv.one(KvFixture.put(key(i).toStringUtf8(), "x"));
+                other.one(KvFixture.put(key(Math.min(i, 2)).toStringUtf8(), "x"));
+            }
+            assertThat(other.etcdRevision()).isEqualTo(kv.etcdRevision());
+            assertThat(compare(kv, ALL.toBuilder().setLimit(1).build())).isOne();
+
+            try (SnapshotFiles files = other.shard.snapshot()) {
+                kv.shard.install(files.directory());
+            }
+
+            assertThat(compare(kv, ALL.toBuilder().setKey(key(1)).setLimit(1).build()))
+                    .isOne();
+        }
+    }
+
+    @Test
     void ordinaryWritesLeaveCachedValuesWithoutLookups() throws Exception {
         try (KvFixture kv = cached(KvFixture.Rules.SHARED_TABLE);
                 RocksDB probe = RocksDB.open(kv.root.resolve("probe").toString())) {

@@ -1,6 +1,8 @@
 package dev.ashlar.raft.state;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -68,18 +70,29 @@ public final class StateDatabase {
     }
 
     /**
-     * Like {@link #get(StateView, byte[])}, for a reader of all data, whose data blocks must not evict the cache. Without
-     * filling the cache, RocksDB would also read a file's index and filter again for each key. So a lookup that has read
-     * either is repeated with the cache.
+     * Reads rows of a view, for a reader of all data, whose data blocks must not evict the cache. Without filling the cache,
+     * RocksDB would also read a file's index and filter again for each call. So a call that has read either is repeated with
+     * the cache.
+     *
+     * @return the values in the order of the keys; null for a key that does not exist
      */
-    public byte[] getCold(StateView view, byte[] key) throws IOException {
+    public List<byte[]> getCold(StateView view, List<byte[]> keys) throws IOException {
         long stamp = guard.enter();
         try {
             live.checkOpen(view);
             PerfContext counters = countersOfThread();
             long before = metadataReads(counters);
-            byte[] value = live.opened().get(view.scanOptions(), key);
-            return metadataReads(counters) == before ? value : live.opened().get(view.keyOptions(), key);
+            List<byte[]> values = live.opened().multiGetAsList(view.scanOptions(), keys);
+            boolean hadMetadata = metadataReads(counters) == before;
+            List<byte[]> checked =
+                    new ArrayList<>(hadMetadata ? values : live.opened().multiGetAsList(view.keyOptions(), keys));
+            for (int i = 0; i < checked.size(); i++) {
+                // RocksDB's Java API returns null for a row of a batch that it cannot read. A single lookup throws.
+                if (checked.get(i) == null) {
+                    checked.set(i, live.opened().get(view.scanOptions(), keys.get(i)));
+                }
+            }
+            return checked;
         } catch (RocksDBException e) {
             throw live.fault("read", e);
         } finally {

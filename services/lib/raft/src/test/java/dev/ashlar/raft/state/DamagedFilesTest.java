@@ -5,7 +5,9 @@ import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
@@ -44,6 +46,31 @@ class DamagedFilesTest {
                 }
                 assertThat(answered).isBetween(1, 199);
             }
+        }
+    }
+
+    @Test
+    void aDamagedRowOfABatchIsAnErrorAndNotMissing() throws IOException {
+        try (StateFixture fixture = new StateFixture();
+                Register register = fixture.open("state")) {
+            List<byte[]> keys = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                StateFixture.turn(register, i + 1, "key-" + i + "=" + value(i));
+            }
+            var unused = register.database().walk(rows -> {
+                for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+                    keys.add(rows.key());
+                }
+                return true;
+            });
+            register.snapshot().close();
+            flip(fixture.root.resolve("state"));
+
+            try (StateView view = register.openView()) {
+                assertThatThrownBy(() -> register.database().getCold(view, keys))
+                        .isInstanceOf(StateDamagedException.class);
+            }
+            assertThat(register.fileDamage()).containsIgnoringCase("corruption");
         }
     }
 

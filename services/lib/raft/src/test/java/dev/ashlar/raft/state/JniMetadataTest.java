@@ -27,6 +27,9 @@ class JniMetadataTest {
     private static final Pattern IN_LIBRARY =
             Pattern.compile("(?<![ -~])\\[?L?((?:org/rocksdb|java)/[A-Za-z/$_0-9]+);?(?![ -~])");
 
+    /** The results of {@code multiGet} need this class, whose name is too short to be found among the library's bytes. */
+    private static final String BYTE_ARRAY = "[B";
+
     @Test
     void namesExactlyTheClassesThatTheLibraryLooksUp() throws IOException {
         assertThat(namesInMetadata()).isEqualTo(namesInLibrary());
@@ -37,7 +40,7 @@ class JniMetadataTest {
         for (String entry : entries()) {
             String name = nameOf(entry);
             Class.forName(name, false, getClass().getClassLoader());
-            if (!name.equals("java.lang.String")) {
+            if (!name.equals("java.lang.String") && !name.equals(BYTE_ARRAY)) {
                 assertThat(entry)
                         .as(name)
                         .contains("\"allDeclaredConstructors\": true")
@@ -57,7 +60,7 @@ class JniMetadataTest {
     }
 
     private static Set<String> namesInLibrary() throws IOException {
-        Set<String> names = new TreeSet<>();
+        Set<String> names = new TreeSet<>(Set.of(BYTE_ARRAY));
         try (InputStream library = RocksDB.class.getResourceAsStream("/librocksdbjni-linux64.so")) {
             assertThat(library)
                     .as("the library for Linux on x86-64 in RocksDB's jar")

@@ -1,6 +1,7 @@
 package dev.ashlar.store.kv.row;
 
 import java.io.IOException;
+import java.util.Optional;
 
 import dev.ashlar.common.Limits;
 
@@ -23,6 +24,11 @@ public record StoredKey(
     @FunctionalInterface
     public interface Value {
         byte[] read() throws IOException;
+
+        /** The row that {@link #read} looks up, if it is known. */
+        default Optional<byte[]> row() {
+            return Optional.empty();
+        }
     }
 
     /** Whether {@code /v1/kv} could have written the value. Lists have no larger ones. */

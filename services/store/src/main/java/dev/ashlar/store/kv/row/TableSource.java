@@ -128,7 +128,17 @@ public final class TableSource implements KeySource {
     }
 
     private StoredKey stored(byte[] name, KeyVersion version) {
-        return stored(name, version, () -> value(version).toByteArray());
+        return stored(name, version, new StoredKey.Value() {
+            @Override
+            public byte[] read() throws IOException {
+                return value(version).toByteArray();
+            }
+
+            @Override
+            public Optional<byte[]> row() {
+                return rows.valueOf(version);
+            }
+        });
     }
 
     /** The key of a version, for a caller that has its value. */

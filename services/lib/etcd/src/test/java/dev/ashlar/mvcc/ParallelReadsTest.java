@@ -1,4 +1,4 @@
-package dev.ashlar.store.kv;
+package dev.ashlar.mvcc;
 
 import java.io.IOException;
 import java.util.List;
@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,21 +21,16 @@ class ParallelReadsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final ParallelReads reads = new ParallelReads(nanos::get);
 
-    @AfterEach
-    void close() {
-        reads.close();
-    }
-
     @Test
     void fastReadsStayOnTheCallingThread() throws IOException {
-        assertThat(reads.all(KEYS, _ -> Thread.currentThread())).containsOnly(Thread.currentThread());
+        assertThat(reads.all(KEYS, 1, _ -> Thread.currentThread())).containsOnly(Thread.currentThread());
     }
 
     @Test
     void slowReadsRunTogetherAndKeepTheirOrder() throws IOException {
         Phaser together = new Phaser(ParallelReads.THREADS);
 
-        List<Integer> values = reads.all(KEYS, key -> {
+        List<Integer> values = reads.all(KEYS, 1, key -> {
             nanos.addAndGet(10_000_000);
             if (key > 0) {
                 together.arriveAndAwaitAdvance();
@@ -52,7 +46,7 @@ class ParallelReadsTest {
         IOException failure = new IOException("disk");
         AtomicInteger done = new AtomicInteger();
 
-        assertThatThrownBy(() -> reads.all(KEYS, key -> {
+        assertThatThrownBy(() -> reads.all(KEYS, 1, key -> {
                     nanos.addAndGet(10_000_000);
                     if (key == 3) {
                         throw failure;

@@ -1,47 +1,60 @@
-package dev.ashlar.store.kv;
+package dev.ashlar.mvcc;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * Reader of the values of many keys. Values lie in the order of their revisions, so each is a random read. Reads that
  * wait for the disk run in parallel. Reads from the page cache stay on the calling thread, since more threads would
- * only take processors from the clients' requests. One caller at a time.
+ * only take processors from the clients' requests. Lists and backups share the threads. Thread-safe.
  */
-final class ParallelReads implements AutoCloseable {
-    static final int THREADS = 8;
+public final class ParallelReads {
+    public static final int THREADS = 8;
+
+    private static final long IDLE_S = 10;
 
     /** More than a read from the page cache takes, and less than one from an SSD. */
     private static final long SLOW_READ_NANOS = 30_000;
 
     private static final long GRACE_NANOS = 1_000_000;
 
+    /** Created at run time: a native image cannot contain threads. */
+    private static Executor pool;
+
     private final LongSupplier nanoTime;
-    /** Null until reads are slow. */
-    private ExecutorService pool;
 
     @FunctionalInterface
-    interface Read<K, V> {
+    public interface Read<K, V> {
         V of(K key) throws IOException;
+    }
+
+    public ParallelReads() {
+        this(System::nanoTime);
     }
 
     ParallelReads(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /** Returns the values in the order of their keys. No read outlasts the call, so the caller may close its view. */
-    <K, V> List<V> all(List<K> keys, Read<K, V> read) throws IOException {
+    /**
+     * Returns the values in the order of their keys. No read outlasts the call, so the caller may close its view.
+     *
+     * @param rowsEach number of rows that each read fetches
+     */
+    public <K, V> List<V> all(List<K> keys, int rowsEach, Read<K, V> read) throws IOException {
         List<V> values = new ArrayList<>(keys.size());
         long dueNanos = nanoTime.getAsLong() + GRACE_NANOS;
         while (values.size() < keys.size() && nanoTime.getAsLong() - dueNanos < 0) {
             values.add(read.of(keys.get(values.size())));
-            dueNanos += SLOW_READ_NANOS;
+            dueNanos += rowsEach * SLOW_READ_NANOS;
         }
         List<CompletableFuture<List<V>>> slices = new ArrayList<>();
         int sliceKeys = Math.ceilDiv(keys.size() - values.size(), THREADS);
@@ -57,20 +70,20 @@ final class ParallelReads implements AutoCloseable {
         return values;
     }
 
-    private ExecutorService pool() {
+    /** The queue is bounded by the callers: each waits for its slices. */
+    private static synchronized Executor pool() {
         if (pool == null) {
-            pool = Executors.newFixedThreadPool(
+            ThreadPoolExecutor threads = new ThreadPoolExecutor(
                     THREADS,
+                    THREADS,
+                    IDLE_S,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
                     Thread.ofPlatform().daemon().name("value-reads-", 0).factory());
+            threads.allowCoreThreadTimeOut(true);
+            pool = threads;
         }
         return pool;
-    }
-
-    @Override
-    public void close() {
-        if (pool != null) {
-            pool.shutdown();
-        }
     }
 
     private static <K, V> List<V> inOrder(List<K> keys, Read<K, V> read) {

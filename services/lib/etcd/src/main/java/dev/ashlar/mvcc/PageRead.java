@@ -1,0 +1,112 @@
+package dev.ashlar.mvcc;
+
+import java.io.IOException;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+
+import dev.ashlar.etcd.proto.KeyVersionOrBuilder;
+import dev.ashlar.etcd.proto.RangeRequest;
+import dev.ashlar.etcd.proto.RangeResponse;
+
+/**
+ * Read of one page of a list: the first keys of a range in their order, encoded while they are scanned, and the number of all
+ * keys in the range. The response equals that of a {@link RangeRead}. Not for commands, whose results depend on the number of
+ * rows that they visit.
+ */
+final class PageRead {
+    /** Distance up to which the count of an earlier page is used. A list visits the stores in turn. */
+    private static final int GAP_PAGES_MAX = 16;
+
+    private static final int USUAL_PAGE_KEYS = 500;
+
+    private final Versions versions;
+    private final ReadBudget budget;
+    private final ListEncoder encoder;
+    private final RangeRequest request;
+    private final RangeCounts.AtRevision counts;
+    private final long viewRevision;
+    private final long limit;
+    private long taken;
+    /** Null before the first key. */
+    private ByteString lastKey;
+
+    PageRead(
+            Versions versions,
+            ReadBudget budget,
+            ListEncoder encoder,
+            RangeCounts.AtRevision counts,
+            RangeRequest request,
+            long viewRevision) {
+        this.versions = versions;
+        this.budget = budget;
+        this.encoder = encoder;
+        this.counts = counts;
+        this.request = request;
+        this.viewRevision = viewRevision;
+        this.limit = request.getCountOnly() ? 0 : RangeRead.limit(request);
+    }
+
+    /** Whether a request is for a range without sorting and filters, so that its first keys are the response. */
+    static boolean serves(RangeRequest request) {
+        return !request.getRangeEnd().isEmpty() && RangeRead.isInOrder(request) && !RangeRead.isFiltered(request);
+    }
+
+    /** Returns empty if the {@linkplain ListEncoder#finish encoder} does. */
+    Optional<Applied> run() throws IOException {
+        KeyRange range = new KeyRange(request.getKey(), request.getRangeEnd());
+        if (limit > 0 && isOfNewest()) {
+            versions.peekNewest(range, this::take);
+        } else if (limit > 0) {
+            versions.at(request.getRevision(), range, limit, one -> take(one.key(), one.version()));
+        }
+        long remaining = taken < limit ? 0 : countRemaining(range);
+        RangeResponse rest = RangeResponse.newBuilder()
+                .setCount(taken + remaining)
+                .setMore(remaining > 0 && !request.getCountOnly())
+                .build();
+        return encoder.finish().map(kvs -> new Applied(rest, viewRevision, kvs));
+    }
+
+    private boolean isOfNewest() {
+        return request.getRevision() <= 0 || request.getRevision() == viewRevision;
+    }
+
+    private boolean take(ByteString key, KeyVersionOrBuilder version) throws IOException {
+        budget.bytes(key.size() + RangeRead.KEY_OVERHEAD_BYTES);
+        if (request.getKeysOnly()) {
+            encoder.addWithoutValue(key, version);
+        } else {
+            encoder.add(key, version);
+        }
+        lastKey = key;
+        return ++taken < limit;
+    }
+
+    /** Counts the keys after the page. An earlier page of the list saves that, even if other stores served the pages between. */
+    private long countRemaining(KeyRange range) throws IOException {
+        KeyRange rest = lastKey == null ? range : range.after(lastKey);
+        Optional<RangeCounts.Counted> earlier = counts.covering(range);
+        long gapMax = GAP_PAGES_MAX * Math.max(taken, USUAL_PAGE_KEYS);
+        long gap =
+                earlier.isEmpty() ? gapMax : countBetween(earlier.get().range().key(), range.key(), gapMax);
+        long remaining = gap < gapMax ? earlier.get().keys() - gap - taken : count(rest, Long.MAX_VALUE);
+        counts.remember(rest, remaining);
+        return remaining;
+    }
+
+    private long countBetween(ByteString low, ByteString high, long max) throws IOException {
+        KeyRange range = new KeyRange(low, high);
+        // No key is below a single zero byte, which as the end of a range would mean that it has no end.
+        return KeyRange.compare(low, high) < 0 && !range.isOpen() ? count(range, max) : 0;
+    }
+
+    private long count(KeyRange range, long max) throws IOException {
+        if (isOfNewest()) {
+            return versions.countNewest(range, max);
+        }
+        long[] keys = {0};
+        versions.at(request.getRevision(), range, max, _ -> ++keys[0] < max);
+        return keys[0];
+    }
+}
