@@ -31,6 +31,7 @@ import dev.ashlar.measure.report.MarkedPage;
  *       the same kind of data.
  *   <li>In each round, every load runs on every cluster in turn. Every second round has the opposite order, so that a
  *       drift of the disk or the machine affects both sides alike.
+ *   <li>An earlier release among the targets is compared with this checkout, round by round.
  * </ol>
  */
 @Command(
@@ -55,8 +56,8 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             defaultValue = "native,jvm,etcd",
             description =
-                    "native, jvm, released, upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards, and"
-                            + " native-gathered batches puts")
+                    "native, jvm, released, upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards,"
+                            + " native-gathered batches puts, and native@COMMIT is an earlier release")
     List<String> targets;
 
     @Option(names = "--native", description = "short for --targets native,etcd")
@@ -149,6 +150,7 @@ public final class Compare implements Callable<Integer> {
             if (report.compares()) {
                 publish(report, data, tls.isPresent() ? "-tls" : "");
             }
+            System.out.print(report.besideReleases());
             return report.failed() == 0 ? 0 : 1;
         } finally {
             running.forEach(target -> target.cluster().close());
@@ -196,7 +198,7 @@ public final class Compare implements Callable<Integer> {
                     report.add(load, target.name(), result, target.residentBytes());
                     System.out.printf(
                             Locale.ROOT,
-                            "round %d of %d  %-16s %-8s %,8.0f ops/s  p99 %7.2f ms  CPU %,7.0f us  failed %d%n",
+                            "round %d of %d  %-16s %-15s %,8.0f ops/s  p99 %7.2f ms  CPU %,7.0f us  %,7.1f KiB  failed %d%n",
                             round,
                             rounds,
                             load.label(),
@@ -204,6 +206,7 @@ public final class Compare implements Callable<Integer> {
                             result.perSecond(),
                             result.p99Millis(),
                             result.cpuMicros(),
+                            result.allocatedKib(),
                             result.failed());
                 }
             }

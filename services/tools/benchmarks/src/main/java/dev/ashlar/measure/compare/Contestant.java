@@ -1,6 +1,8 @@
 package dev.ashlar.measure.compare;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,7 @@ record Contestant(String name, TargetName target, Cluster cluster) {
     /** Starts the cluster with this name, with empty data in {@code directory} and the ports of {@code position}. */
     static Contestant start(
             String name, int position, Path directory, Path home, Optional<Path> released, Optional<Path> tls)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         TargetName target = TargetName.parse(name);
         if (target.isEtcd()) {
             int port = ETCD_PORT + position * PORTS_PER_CLUSTER;
@@ -31,7 +33,8 @@ record Contestant(String name, TargetName target, Cluster cluster) {
         String kind = target.kind();
         int shards = target.shards();
         int port = ASHLAR_PORT + position * PORTS_PER_CLUSTER;
-        AshlarCluster.Options options = options(home, directory, shards, port);
+        Path programs = target.release().isEmpty() ? home : buildRelease(home, target);
+        AshlarCluster.Options options = options(programs, directory, shards, port);
         if (kind.equals("released") || kind.equals("upgraded")) {
             Path old = released.orElseThrow(() -> new IllegalArgumentException(name + " needs --released"));
             if (kind.equals("released")) {
@@ -42,6 +45,23 @@ record Contestant(String name, TargetName target, Cluster cluster) {
         }
         AshlarCluster cluster = AshlarCluster.start(kind.equals("native") ? options.ofExecutables() : options, tls);
         return new Contestant(name, target, cluster);
+    }
+
+    /** Returns the checkout of a release in the build cache. */
+    private static Path buildRelease(Path home, TargetName target) throws IOException, InterruptedException {
+        ProcessBuilder script = new ProcessBuilder(
+                        home.resolve("bin/build-release").toString(), target.release())
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
+        if (target.kind().equals("native")) {
+            script.command().add("--native");
+        }
+        Process build = script.start();
+        String folder = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        if (build.waitFor() != 0) {
+            throw new IllegalStateException("the release " + target.release()
+                    + " was not built, so nothing was measured; see the output above");
+        }
+        return Path.of(folder);
     }
 
     private static AshlarCluster.Options options(Path programs, Path directory, int shards, int port) {

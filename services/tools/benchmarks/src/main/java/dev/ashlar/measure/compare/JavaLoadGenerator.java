@@ -56,7 +56,8 @@ record JavaLoadGenerator(LoadOptions options) {
                     result.operations(),
                     result.errors(),
                     result.counts().all().getValueAtPercentile(99),
-                    result.servers().cpuSeconds());
+                    result.servers().cpuSeconds(),
+                    Double.NaN);
         }
     }
 

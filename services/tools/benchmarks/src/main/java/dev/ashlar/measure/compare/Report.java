@@ -21,7 +21,7 @@ final class Report {
     private final String baseline;
 
     private final List<String> others;
-    private final Map<Load, Map<String, Result>> results = new LinkedHashMap<>();
+    private final Map<Load, Map<String, List<Result>>> rounds = new LinkedHashMap<>();
     private final Map<String, Long> residentBytes = new LinkedHashMap<>();
 
     Report(List<String> targets) {
@@ -36,7 +36,9 @@ final class Report {
 
     /** Adds a round, with the resident memory at its end. */
     void add(Load load, String target, Result result, long resident) {
-        results.computeIfAbsent(load, _ -> new LinkedHashMap<>()).merge(target, result, Result::plus);
+        rounds.computeIfAbsent(load, _ -> new LinkedHashMap<>())
+                .computeIfAbsent(target, _ -> new ArrayList<>())
+                .add(result);
         residentBytes.merge(target, resident, Math::max);
     }
 
@@ -46,29 +48,53 @@ final class Report {
     }
 
     long failed() {
-        return results.values().stream()
+        return rounds.values().stream()
                 .flatMap(row -> row.values().stream())
+                .flatMap(List::stream)
                 .mapToLong(Result::failed)
                 .sum();
     }
 
-    /** Throughput, p99 and CPU per operation, divided by etcd's. */
+    private Result total(Load load, String target) {
+        return rounds.get(load).get(target).stream().reduce(Result::plus).orElseThrow();
+    }
+
+    /** Throughput, p99 and CPU per operation, divided by etcd's, and the allocation per operation. */
     String ratios() {
-        List<String> head = new ArrayList<>(List.of("workload, clients", baseline + ", ops/s"));
-        others.forEach(target -> head.addAll(List.of(target + " ops/s", "p99", "CPU")));
+        List<String> head = new ArrayList<>(List.of("workload, clients", baseline + ", ops/s", "KiB"));
+        others.forEach(target -> head.addAll(List.of(target + " ops/s", "p99", "CPU", "KiB")));
         List<List<String>> rows = new ArrayList<>();
-        results.forEach((load, row) -> {
-            Result etcd = row.get(baseline);
-            List<String> cells = new ArrayList<>(List.of(load.label(), Numbers.whole(etcd.perSecond())));
+        for (Load load : rounds.keySet()) {
+            Result etcd = total(load, baseline);
+            List<String> cells = new ArrayList<>(List.of(load.label(), Numbers.whole(etcd.perSecond()), kib(etcd)));
             for (String target : others) {
-                Result result = row.get(target);
+                Result result = total(load, target);
                 cells.add(Numbers.times(result.perSecond() / etcd.perSecond()));
                 cells.add(Numbers.times(result.p99Millis() / etcd.p99Millis()));
                 cells.add(Numbers.times(result.cpuMicros() / etcd.cpuMicros()));
+                cells.add(kib(result));
             }
             rows.add(cells);
-        });
+        }
         return Markdown.table(head, rows);
+    }
+
+    private static String kib(Result result) {
+        return Double.isFinite(result.allocatedKib()) ? Numbers.fixed(result.allocatedKib(), 1) : "–";
+    }
+
+    /** A table for each target such as {@code native@COMMIT} that ran beside the same build of this checkout. */
+    String besideReleases() {
+        StringBuilder tables = new StringBuilder();
+        for (String earlier : others) {
+            String current = earlier.split("@", 2)[0];
+            if (!current.equals(earlier) && others.contains(current)) {
+                ReleaseComparison comparison = new ReleaseComparison(current, earlier);
+                rounds.forEach((load, row) -> comparison.add(load, row.get(current), row.get(earlier)));
+                tables.append(comparison.text());
+            }
+        }
+        return tables.toString();
     }
 
     String memory() {
@@ -90,11 +116,13 @@ final class Report {
     }
 
     private void addGroups(BarChart chart, List<String> series, ToDoubleFunction<Result> figure) {
-        results.forEach((load, row) -> chart.group(
-                load.label(),
-                series.stream()
-                        .map(target ->
-                                100 * figure.applyAsDouble(row.get(target)) / figure.applyAsDouble(row.get(baseline)))
-                        .toList()));
+        for (Load load : rounds.keySet()) {
+            double etcd = figure.applyAsDouble(total(load, baseline));
+            chart.group(
+                    load.label(),
+                    series.stream()
+                            .map(target -> 100 * figure.applyAsDouble(total(load, target)) / etcd)
+                            .toList());
+        }
     }
 }

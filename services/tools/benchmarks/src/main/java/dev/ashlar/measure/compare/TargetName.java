@@ -8,8 +8,11 @@ import java.util.regex.Pattern;
  * A parsed name of {@code --targets}.
  *
  * @param kind {@code etcd}, or the build of the stores
+ * @param release commit or tag of an earlier release, as in {@code native@d5d54322}; empty for this checkout
  */
-record TargetName(String kind, int shards, Client client) {
+record TargetName(String kind, int shards, Client client, String release) {
+    private static final Pattern OF_RELEASE = Pattern.compile("(?<build>(native|jvm)[^@]*)@(?<release>\\w[\\w.-]*)");
+
     /** The suffixes {@code -any} and {@code -etcd-api} of release 0.1.0 name what now holds for all targets. */
     private static final Pattern STORES = Pattern.compile(
             "(?<kind>jvm|ashlar|native|released|upgraded)(-(?<shards>\\d{1,3}))?(-etcd-api)?(-any|(?<gathered>-gathered))?");
@@ -26,7 +29,16 @@ record TargetName(String kind, int shards, Client client) {
         BATCHING
     }
 
+    TargetName(String kind, int shards, Client client) {
+        this(kind, shards, client, "");
+    }
+
     static TargetName parse(String name) {
+        Matcher earlier = OF_RELEASE.matcher(name);
+        if (earlier.matches()) {
+            TargetName build = stores(earlier.group("build"));
+            return new TargetName(build.kind, build.shards, build.client, earlier.group("release"));
+        }
         return switch (name) {
             case "etcd", "etcd-grpc" -> new TargetName(Report.ETCD, 1, Client.SPREAD);
             case "etcd-grpc-leader" -> new TargetName(Report.ETCD, 1, Client.LEADER);
@@ -39,8 +51,8 @@ record TargetName(String kind, int shards, Client client) {
         Matcher stores = STORES.matcher(name);
         if (!stores.matches()) {
             throw new IllegalArgumentException("there is no target '" + name + "'. Choose native, jvm, released,"
-                    + " upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards, and native-gathered"
-                    + " batches puts");
+                    + " upgraded, etcd, etcd-grpc-leader or etcd-json; native-6 has six shards, native-gathered"
+                    + " batches puts, and native@COMMIT is an earlier release");
         }
         return new TargetName(
                 stores.group("kind"),

@@ -1,5 +1,6 @@
 package dev.ashlar.measure.process;
 
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -99,12 +100,17 @@ public final class AshlarCluster implements Cluster {
         private List<String> command(Service service) {
             Programs programs = new Programs(home.toAbsolutePath());
             String more = "BENCH_" + service + "_JVM";
-            return executables
-                    ? programs.nativeCommand(service)
-                    : programs.jvm(
-                            Programs.java(),
-                            service,
-                            Programs.options(System.getenv().getOrDefault(more, "")));
+            List<String> command = new ArrayList<>(
+                    executables
+                            ? programs.nativeCommand(service)
+                            : programs.jvm(
+                                    Programs.java(),
+                                    service,
+                                    Programs.options(System.getenv().getOrDefault(more, ""))));
+            if (service == Service.STORE) {
+                command.add(1, executables ? "-XX:+PrintGC" : "-Xlog:gc"); // for Allocation
+            }
+            return command;
         }
     }
 
@@ -228,6 +234,18 @@ public final class AshlarCluster implements Cluster {
         return IntStream.range(0, plan.stores())
                 .mapToObj(i -> Loopback.port(options.etcdPort(i)))
                 .toList();
+    }
+
+    @Override
+    public double allocatedBytes() throws IOException {
+        double bytes = 0;
+        for (int i = 0; i < stores.size(); i++) {
+            String metrics =
+                    "http://127.0.0.1:" + plan.ports().of(Service.STORE, i).management() + "/q/metrics";
+            bytes += Allocation.ofJava(
+                    stores.get(i).log(), () -> HttpProbe.get(metrics).body());
+        }
+        return bytes;
     }
 
     /** The coordinators alone. */

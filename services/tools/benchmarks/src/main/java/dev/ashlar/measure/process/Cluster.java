@@ -1,5 +1,6 @@
 package dev.ashlar.measure.process;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,9 @@ public interface Cluster extends AutoCloseable {
 
     /** The directory of their {@link BenchCertificates}; empty without TLS. */
     Optional<Path> tls();
+
+    /** Heap that the servers with the data have allocated since their start, garbage included. */
+    double allocatedBytes() throws IOException;
 
     /** The ids of all processes, for {@link ProcessStat}. */
     default List<Long> pids() {

@@ -102,9 +102,19 @@ public final class EtcdCluster implements Cluster {
 
     private boolean healthy() {
         requireAlive();
+        return members.stream().allMatch(member -> page(member, "/health").contains("\"true\""));
+    }
+
+    private String page(InetSocketAddress member, String path) {
+        return HttpProbe.get(uri(tls.isPresent() ? Loopback.port(member.getPort() + HEALTH_PORTS) : member) + path)
+                .body();
+    }
+
+    @Override
+    public double allocatedBytes() {
         return members.stream()
-                .map(m -> tls.isPresent() ? Loopback.port(m.getPort() + HEALTH_PORTS) : m)
-                .allMatch(m -> HttpProbe.get(uri(m) + "/health").body().contains("\"true\""));
+                .mapToDouble(member -> Allocation.ofGo(page(member, "/metrics")))
+                .sum();
     }
 
     private static String uri(InetSocketAddress member) {

@@ -49,9 +49,11 @@ public record GoLoadGenerator(Path program, int keys, int keyBytes, int valueByt
         try (BufferedReader lines = process.inputReader(StandardCharsets.US_ASCII)) {
             lines.readLine();
             ProcessStat.Sample before = ProcessStat.sample(job.cluster().pids());
+            double allocatedBefore = job.cluster().allocatedBytes();
             String counts = lines.readLine();
             double cpu = ProcessStat.sample(job.cluster().pids()).since(before).cpuSeconds();
             check(process, job);
+            double allocated = job.cluster().allocatedBytes() - allocatedBefore;
             String[] numbers = counts.split(" ", -1);
             return new Result(
                     1,
@@ -59,7 +61,8 @@ public record GoLoadGenerator(Path program, int keys, int keyBytes, int valueByt
                     Long.parseLong(numbers[0]),
                     Long.parseLong(numbers[1]),
                     Long.parseLong(numbers[2]),
-                    cpu);
+                    cpu,
+                    allocated);
         }
     }
 

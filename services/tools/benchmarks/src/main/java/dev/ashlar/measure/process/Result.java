@@ -5,8 +5,16 @@ package dev.ashlar.measure.process;
  *
  * @param p99NanosSum the sum of the rounds' 99th percentiles
  * @param cpuSeconds CPU time of all processes of the cluster, coordinators included
+ * @param allocatedBytes see {@link Cluster#allocatedBytes}; NaN where that is not measured
  */
-public record Result(int rounds, double seconds, long operations, long failed, long p99NanosSum, double cpuSeconds) {
+public record Result(
+        int rounds,
+        double seconds,
+        long operations,
+        long failed,
+        long p99NanosSum,
+        double cpuSeconds,
+        double allocatedBytes) {
     public Result plus(Result other) {
         return new Result(
                 rounds + other.rounds,
@@ -14,7 +22,8 @@ public record Result(int rounds, double seconds, long operations, long failed, l
                 operations + other.operations,
                 failed + other.failed,
                 p99NanosSum + other.p99NanosSum,
-                cpuSeconds + other.cpuSeconds);
+                cpuSeconds + other.cpuSeconds,
+                allocatedBytes + other.allocatedBytes);
     }
 
     public double perSecond() {
@@ -27,5 +36,9 @@ public record Result(int rounds, double seconds, long operations, long failed, l
 
     public double cpuMicros() {
         return cpuSeconds * 1e6 / operations;
+    }
+
+    public double allocatedKib() {
+        return allocatedBytes / 1024 / operations;
     }
 }

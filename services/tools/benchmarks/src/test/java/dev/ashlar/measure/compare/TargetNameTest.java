@@ -37,6 +37,14 @@ class TargetNameTest {
     }
 
     @Test
+    void aCommitNamesAnEarlierRelease() {
+        assertThat(TargetName.parse("native-6@v0.4.0"))
+                .isEqualTo(new TargetName("native", 6, TargetName.Client.SPREAD, "v0.4.0"));
+        assertThatIllegalArgumentException().isThrownBy(() -> TargetName.parse("etcd@d5d54322"));
+        assertThatIllegalArgumentException().isThrownBy(() -> TargetName.parse("native@--help"));
+    }
+
+    @Test
     void unknownTargetIsRefused() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> TargetName.parse("consul"))
