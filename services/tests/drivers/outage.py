@@ -95,6 +95,7 @@ class Outage:
             written = sum(process_number(pid, "io", "write_bytes") for pid in self.cluster.pids())
             yield "restore: written by the cluster, MiB", written / 2**20
         yield "read and compare every value, s", timed(lambda: self.run("check", "-keys", keys))
+        yield "the same as one list in pages of 500, s", timed(lambda: self.run("list", "-keys", keys))
         file.unlink()
 
     def peaks(self, phase: str) -> Figures:
