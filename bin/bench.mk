@@ -20,6 +20,7 @@ COMPARE = $(BENCH) compare --clients $(BENCH_CLIENTS) --seconds $(BENCH_SECONDS)
 	--burn-in $(BENCH_BURN_IN) --rounds $(BENCH_ROUNDS) --targets $(BENCH_TARGETS)
 
 # Compare JVM and native stores with etcd, into docs/benchmarks.md (BENCH_TARGETS, BENCH_SECONDS, BENCH_CLIENTS, BENCH_ROUNDS)
+# The target native@COMMIT is an earlier release, which bin/build-release builds.
 bench-etcd: build $(if $(findstring native,$(BENCH_TARGETS)),$(NATIVE_STAMP))
 	$(COMPARE) --transports $(BENCH_TRANSPORTS) $(BENCH_ARGS)
 
