@@ -150,8 +150,12 @@ final class ShardFacts {
 
     /** Whether the present voters can commit the addition of a learner, and the leader would send it correct data. */
     boolean canAddLearner() {
-        return keepsQuorum(shard.voters())
-                && leaderReplica().filter(this::hasDiverged).isEmpty();
+        return keepsQuorum(shard.voters()) && divergedLeader().isEmpty();
+    }
+
+    /** The leader, if its checksum differs from that of the other replicas. */
+    Optional<ReplicaRecord> divergedLeader() {
+        return leaderReplica().filter(this::hasDiverged);
     }
 
     private boolean hasDiverged(ReplicaRecord replica) {

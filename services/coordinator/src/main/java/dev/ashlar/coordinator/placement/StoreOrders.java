@@ -27,7 +27,7 @@ import dev.ashlar.coordinator.state.ShardRecord;
  *       removed. The order carries the members with which the shard's group is formed; a replica that joins later
  *       learns the present members from the log.
  *   <li>{@code transfer_leader}, to the store that leads the shard: a transfer is running and its target can take over
- *       at this moment, or the leader itself is to be removed.
+ *       at this moment, the leader itself is to be removed, or it would copy wrong data to a learner.
  *   <li>{@code add_learner}, {@code promote}, {@code remove}, to the store that leads the shard: a change of members is
  *       at this step. The order carries the committed members that it is based on, and the store ignores it if they
  *       have changed. A voter is added or removed only if {@link ShardFacts#keepsQuorum} permits it at this moment.
@@ -108,8 +108,7 @@ public final class StoreOrders {
         Optional<ReplicaRecord> removed = shard.replica(change.removes());
         return switch (change.step()) {
             case ChangeStep.ADDING ->
-                added.filter(ReplicaRecord::created)
-                        .map(learner -> order(change, OrderType.ADD_LEARNER, learner, members.get()));
+                added.filter(ReplicaRecord::created).flatMap(learner -> add(change, facts, learner, members.get()));
             case ChangeStep.PROMOTING ->
                 added.filter(learner -> learner.created() && facts.isCaughtUp(learner))
                         .filter(facts::mayPromote)
@@ -121,9 +120,17 @@ public final class StoreOrders {
         };
     }
 
+    /** A learner copies the data of its leader, so a leader whose checksum differs hands over first. */
+    private static Optional<Order> add(
+            ShardChange change, ShardFacts facts, ReplicaRecord learner, MembersSeen members) {
+        Optional<ReplicaRecord> diverged = facts.divergedLeader();
+        return diverged.isPresent()
+                ? handOver(change, facts, diverged.get())
+                : Optional.of(order(change, OrderType.ADD_LEARNER, learner, members));
+    }
+
     private static Optional<Order> remove(
             ShardChange change, ShardFacts facts, ReplicaRecord member, MembersSeen members) {
-        ShardRecord shard = facts.shard();
         if (!members.names(member.replica())) {
             return Optional.empty();
         }
@@ -138,11 +145,15 @@ public final class StoreOrders {
                     ? Optional.of(order(change, OrderType.REMOVE, member, members))
                     : Optional.empty();
         }
-        return facts.without(member).stream()
+        return handOver(change, facts, member);
+    }
+
+    private static Optional<Order> handOver(ShardChange change, ShardFacts facts, ReplicaRecord leader) {
+        return facts.without(leader).stream()
                 .filter(facts::isHealthy)
                 .min(Comparator.comparingLong(voter -> voter.replica() == change.replica() ? 0 : voter.replica()))
                 .map(successor -> new Order(
-                        change.order(), OrderType.TRANSFER_LEADER, shard.shard(), successor.info(), List.of()));
+                        change.order(), OrderType.TRANSFER_LEADER, change.shard(), successor.info(), List.of()));
     }
 
     private static Order order(ShardChange change, OrderType type, ReplicaRecord target, MembersSeen members) {

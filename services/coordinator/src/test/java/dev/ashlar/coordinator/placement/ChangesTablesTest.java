@@ -211,6 +211,22 @@ class ChangesTablesTest {
                 .isEqualTo(new ChangeStep.At("removing"));
     }
 
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource({"its checksum at index 7 differs, transfer_leader, 1", "a bad block, add_learner, 4"})
+    void divergedLeaderThatTheQuorumNeedsHandsOverBeforeTheLearnerJoins(String damage, String order, long target) {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c", "d"), "a b c");
+        Observed seen = withDamageOfB(steadyBut(state, "c", "b"), damage);
+        state = after(state, Repair.decide(state, seen, REPAIR_AFTER_MS, NOW, 1).getFirst());
+        state = after(
+                state, ReplicaCreation.decide(state, steady(state, "b"), 1).orElseThrow());
+        state = after(state, Changes.decide(state, seen, NOW, 1).toArray(ClusterCommand[]::new));
+        assertThat(state.changeOf(0).orElseThrow().step()).isEqualTo(ChangeStep.ADDING);
+
+        assertThat(orders(state, "b", seen))
+                .extracting(Order::type, given -> given.target().replica())
+                .containsExactly(tuple(order, target));
+    }
+
     @ParameterizedTest(name = "{0}; learner added: {1}, after {2} ms: {3}")
     @CsvSource({
         "a bad block,                     false, 10000, creating",
@@ -357,7 +373,7 @@ class ChangesTablesTest {
     /** The order to add the learner has timed out, and may still take effect. */
     @ParameterizedTest(name = "{0}: {5}")
     @CsvSource({
-        "the leader says nothing is under way,  7000, 7000,  0, 0,    done",
+        "the leader reports nothing in flight,  7000, 7000,  0, 0,    done",
         "the removal has just begun,            3000, 7000,  0, 0,    goes on",
         "the leader is new,                     7000, 3000,  0, 0,    goes on",
         "the leader knows of a change,          7000, 7000, 42, 0,    goes on",
