@@ -2,7 +2,8 @@
 """Mixed load on both APIs, with TLS and the memory limit of the manifests.
 
 Clients, keyspaces and leaders come and go, and backups run. The first third of the time is a warm-up. Fails if a
-process dies, if it holds more in the last third than in the second, or if a backup or a tenth of a workload fails.
+process dies, if it holds more in the last third than in the second, if a backup or a tenth of a workload fails, or if
+a client hangs for two minutes.
 """
 
 import argparse
@@ -102,7 +103,8 @@ def soak(cluster: LimitedAshlar, program: str) -> list[str]:
         return [f"aborted: {error}"]
     report(thirds, workloads)
     failing = [name for name, seen in workloads.items() if 9 * seen["failed"] >= seen["done"]]
-    return [*growth(thirds[1], thirds[2]), *(f"{name}: too few runs have succeeded" for name in failing)]
+    hanging = [f"{name}: {seen['hung']} runs have hung" for name, seen in workloads.items() if seen["hung"]]
+    return [*growth(thirds[1], thirds[2]), *hanging, *(f"{name}: too few runs have succeeded" for name in failing)]
 
 
 def main() -> int:

@@ -38,12 +38,16 @@ type result struct {
 	lock   sync.Mutex
 	Done   int    `json:"done"`
 	Failed int    `json:"failed"`
+	Hung   int    `json:"hung"`
 	Error  string `json:"error"`
 }
 
-func (r *result) record(err error) {
+func (r *result) record(err error, hasHung bool) {
 	r.lock.Lock()
 	defer r.lock.Unlock()
+	if hasHung {
+		r.Hung++
+	}
 	if err == nil {
 		r.Done++
 	} else {
@@ -66,7 +70,7 @@ func (w workload) repeat(running context.Context, seen *result) {
 	for sleep(running, 2*w.pause) {
 		ctx, cancel := context.WithTimeout(running, runTimeout)
 		if err := w.run(ctx); running.Err() == nil {
-			seen.record(err)
+			seen.record(err, ctx.Err() != nil)
 		}
 		cancel()
 	}
