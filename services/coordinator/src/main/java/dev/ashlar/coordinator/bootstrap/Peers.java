@@ -111,6 +111,8 @@ public final class Peers {
     private void remember(BootstrapStatus status) {
         if (byName.size() < NAMES_MAX || byName.containsKey(status.name())) {
             byName.put(status.name(), new Known(status, nowMs()));
+            // Two followers dial each other first in an election, when DNS may be down.
+            access.peers().prefetch(status.peerAddress());
         }
     }
 
