@@ -14,9 +14,10 @@ PROGRAMS = build $(if $(NATIVE),$(NATIVE_STAMP) $(NATIVE_CLI))
 
 # $(call tagged,EXPRESSION,MAVEN ARGUMENTS): the acceptance tests with these JUnit tags; at least one must run.
 # The suite `acceptance` runs those without a tag. The target `build` has compiled the main sources.
+# With LEAKS=1, a buffer that a JVM of the product does not release fails its test.
 tagged = $(call ignored,UNTIL,a suite runs all its tests)$(MVN) -Dquick -Dmaven.main.skip -Denforcer.skip test \
   -pl services/tests/acceptance -am -Dsurefire.failIfNoSpecifiedTests=false -Dacceptance.forks=$(FORKS) \
-  -Dtest='$(TESTS)' -Dgroups='$1' $2 && \
+  -Dtest='$(TESTS)' -Dgroups='$1' $(if $(LEAKS),-Dio.netty.leakDetection.level=paranoid) $2 && \
   { grep -qs '<testcase' services/tests/acceptance/target/surefire-reports/*.xml || { echo 'No test matches TESTS in this suite.' >&2; exit 1; }; }
 
 # A test that reads one of these numbers has the tag `slow` or `seeded`, so that the suite `rest` runs all its seeds.

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * Search of the logs for errors that no test may cause, whatever it breaks: missing classes, methods or libraries (in a
- * native executable a sign of missing metadata), and running out of memory.
+ * native executable a sign of missing metadata), running out of memory, and leaked buffers.
  */
 final class LogCheck {
     private static final List<String> FORBIDDEN = List.of(
@@ -27,6 +27,7 @@ final class LogCheck {
             "ExceptionInInitializerError",
             "InvalidDefinitionException",
             "OutOfMemoryError",
+            "LEAK: ",
             "SubstrateSegfaultHandler",
             "A fatal error has been detected");
     /**

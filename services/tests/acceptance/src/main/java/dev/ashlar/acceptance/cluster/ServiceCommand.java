@@ -14,8 +14,14 @@ public final class ServiceCommand {
     /** System property that selects native executables. */
     static final String NATIVE = "ashlar.acceptance.native";
 
-    /** Most processes of tests run only for seconds, so the optimizing compiler does not pay. */
-    private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
+    private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
+
+    /**
+     * Most processes of tests run only for seconds, so the optimizing compiler does not pay. Netty's leak detection is that
+     * of the tests, and {@link LogCheck} finds its reports.
+     */
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-XX:TieredStopAtLevel=1", "-D" + LEAK_DETECTION + "=" + System.getProperty(LEAK_DETECTION, "disabled"));
 
     private ServiceCommand() {}
 
