@@ -5,6 +5,8 @@ import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.raft.Member;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The limits of liveness that docs/raft.md states, and the similar states in which writes must resume. */
@@ -116,6 +118,33 @@ class PromotionLivenessTest extends SimScenarioTest {
         cluster.world.isolate(a.id, Set.of(c.id));
         cluster.world.runFor(3 * SECOND);
         a.diskHangs();
+
+        assertWritesResume();
+    }
+
+    @Test
+    void aVoterThatKnowsNoneOfTheOtherFollowersCannotChallengeALeaderWhoseDiskHangs() {
+        startWithLearner(3);
+        cluster.world.isolate(a.id, Set.of(c.id));
+        var removal = a.remove(0, cluster.member(learner.id));
+        until(removal::isDone);
+        learner.destroy(0);
+        Member newcomer = new Member(learner.id, 100);
+        learner.create(0, newcomer, a.status(0).voters(), List.of(newcomer));
+        var addition = a.addLearner(0, newcomer);
+        until(() -> addition.isDone()
+                && learner.status(0).lastIndex() == a.status(0).lastIndex());
+        var promotion = a.promote(0, newcomer);
+        until(promotion::isDone);
+        var departure = a.remove(0, cluster.member(b.id));
+        until(departure::isDone);
+        b.kill();
+        assertThat(learner.status(0).voters())
+                .containsExactlyInAnyOrder(cluster.member(a.id), cluster.member(c.id), newcomer);
+        a.diskHangs();
+
+        assertNoWrites();
+        a.kill();
 
         assertWritesResume();
     }
