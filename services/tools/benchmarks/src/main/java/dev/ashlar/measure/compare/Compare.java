@@ -44,7 +44,7 @@ public final class Compare implements Callable<Integer> {
             names = "--workloads",
             split = ",",
             defaultValue =
-                    "put,update:64,list:16,objects:16,get:64,connect:16,watch:100,http-put:64,http-get:64,proxied-get:64",
+                    "put,list:16,update:64,objects:16,get:64,connect:16,watch:100,http-put:64,http-get:64,proxied-get:64",
             description = "WORKLOAD:CLIENTS, or a workload alone, which runs with each number of --clients")
     List<String> workloads;
 
