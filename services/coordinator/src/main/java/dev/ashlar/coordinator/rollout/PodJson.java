@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.rollout;
 
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -12,10 +13,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.ashlar.coordinator.rollout.verdict.PodSample;
 
 /** A pod as the API server returns it. Its status also tells about its log and its node, which the Role cannot read. */
-record PodJson(JsonNode pod) {
+record PodJson(JsonNode pod, long nowS) {
     private static final String STORE = "store";
     private static final String STOPPED_GATE = "ashlar.dev/stopped";
     private static final int EXCERPT_CHARS_MAX = 380;
+
+    /** Every pod passes through ContainerCreating. The kubelet waits about this long before it reports a failed mount. */
+    private static final long CREATION_S_MAX = 120;
 
     /** What containerd and the kubelet report for a container that was running when its node went down. */
     private static final Set<String> ENDED_WITH_NODE = Set.of("Unknown", "ContainerStatusUnknown");
@@ -80,15 +84,22 @@ record PodJson(JsonNode pod) {
         return cause(store()).or(ofOthers::findFirst).orElse("");
     }
 
-    private static Optional<String> cause(JsonNode container) {
+    private Optional<String> cause(JsonNode container) {
         JsonNode waiting = container.at("/state/waiting");
         return switch (reason(waiting)) {
             case "", "PodInitializing", "CrashLoopBackOff" ->
                 Optional.of(termination(container)).filter(JsonNode::isObject).map(PodJson::exit);
             // A volume that cannot be mounted shows only in events.
-            case "ContainerCreating" -> Optional.of("ContainerCreating; if that lasts, see the events of the pod");
+            case "ContainerCreating" ->
+                Optional.of("ContainerCreating for over " + CREATION_S_MAX + " s; see the events of the pod")
+                        .filter(_ -> isCreationOverdue());
             default -> Optional.of(explained(waiting));
         };
+    }
+
+    private boolean isCreationOverdue() {
+        JsonNode scheduled = condition("PodScheduled").path("lastTransitionTime");
+        return scheduled.isTextual() && nowS - Instant.parse(scheduled.asText()).getEpochSecond() > CREATION_S_MAX;
     }
 
     /** With the policy FallbackToLogsOnError, the message is the end of the log. Stack frames would fill the excerpt. */

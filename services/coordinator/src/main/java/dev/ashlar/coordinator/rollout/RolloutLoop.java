@@ -177,7 +177,7 @@ public final class RolloutLoop {
         long nowS = Instant.now().getEpochSecond();
         StoreSet set;
         try {
-            set = kubernetes.withPods(object);
+            set = kubernetes.withPods(object, nowS);
         } catch (Resources.Forbidden forbidden) {
             set = StatefulSets.parse(object, List.of(), "");
             apply(kubernetes, object, set, Rollout.blocked(set, forbidden.getMessage(), nowS));

@@ -55,13 +55,13 @@ final class StatefulSets {
     }
 
     /** Reads the pods by name, since a Role cannot restrict a list to them. */
-    StoreSet withPods(JsonNode set) throws IOException, InterruptedException {
+    StoreSet withPods(JsonNode set, long nowS) throws IOException, InterruptedException {
         List<Pod> pods = new ArrayList<>();
         for (int ordinal = 0; ordinal < set.at("/spec/replicas").asInt(); ordinal++) {
             Pod missing = Pod.missing(ordinal);
             pods.add(resources
                     .get(resources.corePath("pods/" + missing.name()))
-                    .map(found -> new PodJson(found).toPod(missing.ordinal(), set))
+                    .map(found -> new PodJson(found, nowS).toPod(missing.ordinal(), set))
                     .orElse(missing));
         }
         if (set.at("/status/replicas").asInt() > pods.size()) {

@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.rollout;
 
 import java.io.IOException;
+import java.time.Instant;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class PodJsonTest {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final long NOW_S = 1_000_000;
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -33,6 +35,17 @@ class PodJsonTest {
                 "conditions": [{"type": "PodScheduled", "reason": "Unschedulable", "message": "3 Insufficient cpu"}]""");
 
         assertThat(pod.describe()).isEqualTo("store-2 is not ready: Unschedulable: 3 Insufficient cpu");
+    }
+
+    /** A return skips its verdicts if most pods have a cause. */
+    @ParameterizedTest
+    @CsvSource({"0, ''", "120, ''", "121, ContainerCreating for over 120 s; see the events of the pod"})
+    void containerThatIsBeingCreatedHasACauseOnlyWhenOverdue(long scheduledAgoS, String cause) throws IOException {
+        Pod pod = pod("""
+                "conditions": [{"type": "PodScheduled", "status": "True", "lastTransitionTime": "%s"}],
+                "containerStatuses": [{"name": "store", "state": {"waiting": {"reason": "ContainerCreating"}}}]""".formatted(Instant.ofEpochSecond(NOW_S - scheduledAgoS)));
+
+        assertThat(pod.cause()).isEqualTo(cause);
     }
 
     @Test
@@ -64,6 +77,6 @@ class PodJsonTest {
     }
 
     private static Pod pod(String status) throws IOException {
-        return new PodJson(JSON.readTree("{\"status\": {" + status + "}}")).toPod(2, JSON.createObjectNode());
+        return new PodJson(JSON.readTree("{\"status\": {" + status + "}}"), NOW_S).toPod(2, JSON.createObjectNode());
     }
 }
