@@ -1,6 +1,9 @@
 package dev.ashlar.etcd.http;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.Objects;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -25,8 +28,10 @@ final class FrameWriter {
 
     private static final int FIRST_BYTES = 1 << 10;
     private static final byte[] NONE = {};
-    /** The largest free buffer of each event loop, so that a busy connection does not allocate one in each round. */
-    private static final ThreadLocal<byte[]> SPARE = ThreadLocal.withInitial(() -> NONE);
+    /** Free buffers of each event loop, so that busy connections do not allocate one in each round. */
+    private static final ThreadLocal<Deque<byte[]>> SPARES = ThreadLocal.withInitial(ArrayDeque::new);
+    /** A buffer has at most about 100 KiB, so an event loop keeps less than 1 MiB outside the memory budget. */
+    private static final int SPARES_MAX = 8;
     /** Size from which frames leave at once. With one more frame it stays below the channel's high water mark of 64 KiB. */
     private static final int GATHERED_BYTES_MAX = 46 << 10;
     /** A longer payload goes to the channel as a buffer of its own, which saves a copy. */
@@ -139,8 +144,7 @@ final class FrameWriter {
 
     private void makeRoom(int length) {
         if (bytes.length == 0) {
-            bytes = SPARE.get();
-            SPARE.set(NONE);
+            bytes = Objects.requireNonNullElse(SPARES.get().poll(), NONE);
         }
         if (size + length > bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(size + length, Math.max(FIRST_BYTES, 2 * bytes.length)));
@@ -192,8 +196,8 @@ final class FrameWriter {
         isFlushDue = false;
         flush();
         if (size == 0) { // Otherwise the flush has caused new frames, and another one is due.
-            if (bytes.length > SPARE.get().length) {
-                SPARE.set(bytes);
+            if (bytes.length > 0 && SPARES.get().size() < SPARES_MAX) {
+                SPARES.get().push(bytes);
             }
             bytes = NONE;
         }
