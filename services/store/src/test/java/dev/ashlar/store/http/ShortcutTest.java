@@ -2,6 +2,7 @@ package dev.ashlar.store.http;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,13 +52,22 @@ class ShortcutTest {
         Shortcut.add(channel.pipeline().firstContext(), taker, () -> requestsRead++);
     }
 
+    @AfterEach
+    void disconnect() {
+        channel.finishAndReleaseAll();
+    }
+
     private void send(String bytes) {
         channel.writeInbound(Unpooled.copiedBuffer(bytes, US_ASCII));
     }
 
     private String decoded() {
+        return text(channel::readInbound);
+    }
+
+    private static String text(Supplier<ByteBuf> parts) {
         StringBuilder all = new StringBuilder();
-        for (ByteBuf part; (part = channel.readInbound()) != null; part.release()) {
+        for (ByteBuf part; (part = parts.get()) != null; part.release()) {
             all.append(part.toString(US_ASCII));
         }
         return all.toString();
@@ -82,7 +93,7 @@ class ShortcutTest {
 
         assertThat(taken).containsExactly("/wanted");
         assertThat(requestsRead).isOne();
-        assertThat(channel.<ByteBuf>readOutbound().toString(US_ASCII)).isEqualTo("head body");
+        assertThat(text(channel::readOutbound)).isEqualTo("head body");
         assertThat(decoded()).isEmpty();
     }
 

@@ -121,6 +121,12 @@ final class FrameClient {
         return frames.seen;
     }
 
+    /** Releases the frames that a test has not read, so that Netty reports only the leaks of the server. */
+    void close() {
+        server.finishAndReleaseAll();
+        encoded.finishAndReleaseAll();
+    }
+
     private final class Listener extends Http2FrameAdapter {
         private final List<String> seen = new ArrayList<>();
 

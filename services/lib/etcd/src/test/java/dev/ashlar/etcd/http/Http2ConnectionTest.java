@@ -17,6 +17,7 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.vertx.core.net.HostAndPort;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,8 +36,19 @@ class Http2ConnectionTest {
     private static final HeaderBlock TRAILERS = HeaderBlock.of("status", "done");
 
     private final Budget budget = new Budget(SIZES);
-    private final FrameClient client = new FrameClient(budget);
+    private final List<FrameClient> clients = new ArrayList<>();
+    private final FrameClient client = connect(budget);
     private final Random random = new Random(1);
+
+    private FrameClient connect(Budget of) {
+        clients.add(new FrameClient(of));
+        return clients.getLast();
+    }
+
+    @AfterEach
+    void disconnect() {
+        clients.forEach(FrameClient::close);
+    }
 
     private byte[] bytes(int length) {
         byte[] bytes = new byte[length];
@@ -288,7 +300,7 @@ class Http2ConnectionTest {
         assertThat(client.headers(7, FrameClient.request(), true).send().received())
                 .containsExactly("7 reset ENHANCE_YOUR_CALM");
         assertThat(streams).noneMatch(stream -> stream.gone().isComplete());
-        assertThat(new FrameClient(budget).open(1).gone().isComplete()).isFalse();
+        assertThat(connect(budget).open(1).gone().isComplete()).isFalse();
     }
 
     @Test
@@ -450,7 +462,7 @@ class Http2ConnectionTest {
     void clientsThatStallAreEvictedWhenOthersNeedTheRoom() {
         List<Runnable> checks = new ArrayList<>();
         Budget quick = new Budget(SIZES, Duration.ZERO, checks::add);
-        FrameClient stalled = new FrameClient(quick);
+        FrameClient stalled = connect(quick);
         stalled.open(1).write(new byte[POOL_BYTES / 2]);
         stalled.headers(3, FrameClient.request(), false)
                 .data(3, new byte[POOL_BYTES / 4], 0, false)
@@ -511,7 +523,7 @@ class Http2ConnectionTest {
     void aBreachOfTheProtocolCostsTheConnection() {
         assertThat(client.data(9, bytes(1), 0, true).send().received())
                 .containsExactly("go away after 0 PROTOCOL_ERROR");
-        assertThat(new FrameClient(budget).window(0, Integer.MAX_VALUE).send().received())
+        assertThat(connect(budget).window(0, Integer.MAX_VALUE).send().received())
                 .containsExactly("go away after 0 FLOW_CONTROL_ERROR");
     }
 
@@ -519,7 +531,7 @@ class Http2ConnectionTest {
     @Test
     void damagedFramesGetValidAnswers() {
         for (int round = 0; round < 2_000; round++) {
-            FrameClient damaged = new FrameClient(budget);
+            FrameClient damaged = connect(budget);
             byte[] wire = damaged.streamWindows(100)
                     .headers(1, FrameClient.request(), false)
                     .data(1, bytes(20), 3, false)

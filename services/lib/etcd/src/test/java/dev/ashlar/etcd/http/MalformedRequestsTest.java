@@ -1,6 +1,7 @@
 package dev.ashlar.etcd.http;
 
 import io.netty.handler.codec.http2.Http2Headers;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Requests that RFC 9113 calls malformed, and the GOAWAY frames of a connection. */
 class MalformedRequestsTest {
     private final FrameClient client = new FrameClient(Budget.ofHeap());
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
 
     private static Http2Headers withLength(String length) {
         return FrameClient.request().add("content-length", length);
