@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
-/** Changes in memory over a table that does not have them yet. Not thread-safe. */
+/**
+ * Changes in memory over a table that does not have them yet. Not thread-safe, except that several threads may look up
+ * rows while there are no changes, as on a view.
+ */
 public final class Overlay implements Table.Changing {
     /** Each of thousands of keyspaces has an overlay, so it keeps little memory. */
     private static final int KEPT_ROWS_MAX = 64;

@@ -2,22 +2,31 @@ package dev.ashlar.mvcc;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
  * Reader of the values of many keys. Values lie in the order of their revisions, so each is a random read. Reads that
  * wait for the disk run in parallel. Reads from the page cache stay on the calling thread, since more threads would
- * only take processors from the clients' requests. Lists and backups share the threads. Thread-safe.
+ * only take processors from the clients' requests.
+ *
+ * <p>Lists and backups share the helper threads. The caller always reads too, and takes only idle helpers, so it never
+ * waits for the list of another keyspace (S10). Thread-safe.
  */
 public final class ParallelReads {
+    /** Threads that read for one call, including the caller. */
     public static final int THREADS = 8;
+
+    private static final Semaphore IDLE_HELPERS = new Semaphore(THREADS);
 
     private static final long IDLE_S = 10;
 
@@ -56,57 +65,67 @@ public final class ParallelReads {
             values.add(read.of(keys.get(values.size())));
             dueNanos += rowsEach * SLOW_READ_NANOS;
         }
-        List<CompletableFuture<List<V>>> slices = new ArrayList<>();
-        int sliceKeys = Math.ceilDiv(keys.size() - values.size(), THREADS);
-        try {
-            for (int from = values.size(); from < keys.size(); from += sliceKeys) {
-                List<K> slice = keys.subList(from, Math.min(keys.size(), from + sliceKeys));
-                slices.add(CompletableFuture.supplyAsync(() -> inOrder(slice, read), pool()));
-            }
-        } finally {
-            awaitAll(slices.toArray(CompletableFuture<?>[]::new));
+        if (values.size() < keys.size()) {
+            values.addAll(withHelpers(keys.subList(values.size(), keys.size()), read));
         }
-        slices.forEach(slice -> values.addAll(slice.join()));
         return values;
     }
 
-    /** The queue is bounded by the callers: each waits for its slices. */
+    private static <K, V> List<V> withHelpers(List<K> keys, Read<K, V> read) throws IOException {
+        List<V> values = new ArrayList<>(Collections.nCopies(keys.size(), null));
+        AtomicInteger next = new AtomicInteger();
+        Runnable reader = () -> {
+            try {
+                for (int i = next.getAndIncrement(); i < keys.size(); i = next.getAndIncrement()) {
+                    values.set(i, read.of(keys.get(i)));
+                }
+            } catch (IOException failed) {
+                throw new CompletionException(failed);
+            }
+        };
+        List<CompletableFuture<Void>> readers = new ArrayList<>();
+        int helpers = 0;
+        try {
+            while (helpers + 1 < Math.min(THREADS, keys.size()) && IDLE_HELPERS.tryAcquire()) {
+                helpers++;
+                readers.add(CompletableFuture.runAsync(reader, pool()));
+            }
+            readers.add(CompletableFuture.runAsync(reader, Runnable::run));
+        } finally {
+            try {
+                awaitAll(readers.toArray(CompletableFuture<?>[]::new));
+            } finally {
+                IDLE_HELPERS.release(helpers);
+            }
+        }
+        return values;
+    }
+
+    /** {@link #IDLE_HELPERS} bounds the number of threads. */
     private static synchronized Executor pool() {
         if (pool == null) {
-            ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                    THREADS,
-                    THREADS,
+            pool = new ThreadPoolExecutor(
+                    0,
+                    Integer.MAX_VALUE,
                     IDLE_S,
                     TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
+                    new SynchronousQueue<>(),
                     Thread.ofPlatform().daemon().name("value-reads-", 0).factory());
-            threads.allowCoreThreadTimeOut(true);
-            pool = threads;
         }
         return pool;
     }
 
-    private static <K, V> List<V> inOrder(List<K> keys, Read<K, V> read) {
-        List<V> values = new ArrayList<>(keys.size());
-        try {
-            for (K key : keys) {
-                values.add(read.of(key));
-            }
-        } catch (IOException failed) {
-            throw new CompletionException(failed);
-        }
-        return values;
-    }
-
     /** Neither an interrupt nor the first failure ends the wait. */
-    private static void awaitAll(CompletableFuture<?>[] slices) throws IOException {
+    private static void awaitAll(CompletableFuture<?>[] readers) throws IOException {
         try {
-            CompletableFuture.allOf(slices).join();
+            CompletableFuture.allOf(readers).join();
         } catch (CompletionException failed) {
-            if (failed.getCause() instanceof IOException cause) {
-                throw cause;
+            switch (failed.getCause()) {
+                case IOException cause -> throw cause;
+                case RuntimeException cause -> throw cause;
+                case Error cause -> throw cause;
+                default -> throw failed;
             }
-            throw failed;
         }
     }
 }

@@ -1,7 +1,11 @@
 package dev.ashlar.mvcc;
 
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
@@ -27,6 +31,19 @@ public final class RangeCounts {
 
     AtRevision at(int keyspace, long revision) {
         return new AtRevision(keyspace, revision);
+    }
+
+    /** Removes the oldest entry of the keyspace with the most entries, so that a neighbour displaces only its own (S10). */
+    private void evict() {
+        Map<Integer, Integer> entriesOf = new HashMap<>();
+        entries.forEach(entry -> entriesOf.merge(entry.keyspace(), 1, Integer::sum));
+        int most = Collections.max(entriesOf.values());
+        for (Iterator<Counted> oldestFirst = entries.iterator(); oldestFirst.hasNext(); ) {
+            if (entriesOf.get(oldestFirst.next().keyspace()) == most) {
+                oldestFirst.remove();
+                return;
+            }
+        }
     }
 
     /** The entries of one revision of a keyspace. */
@@ -70,7 +87,7 @@ public final class RangeCounts {
                     ByteString.copyFrom(range.end().toByteArray()));
             synchronized (entries) {
                 if (entries.size() == ENTRIES_MAX) {
-                    entries.removeFirst();
+                    evict();
                 }
                 entries.addLast(new Counted(keyspace, revision, copy, keys));
             }

@@ -140,6 +140,20 @@ class PageReadTest {
         assertThat(counts.at(1, 1).covering(range)).as("of another keyspace").isEmpty();
     }
 
+    @Test
+    void aBusyKeyspaceDoesNotEvictTheCountOfAnother() {
+        RangeCounts counts = new RangeCounts();
+        KeyRange range = new KeyRange(ZERO, ZERO);
+        counts.at(1, 1).remember(range, 5);
+
+        for (int revision = 0; revision < 2 * RangeCounts.ENTRIES_MAX; revision++) {
+            counts.at(2, revision).remember(range, 5);
+        }
+
+        assertThat(counts.at(1, 1).covering(range)).isPresent();
+        assertThat(counts.at(2, 0).covering(range)).isEmpty();
+    }
+
     private RangeResponse list(RangeCounts counts, RangeRequest request) throws IOException {
         Applied list = Keyspace.view(counted, 0).countedBy(counts).list(request);
         return RangeResponse.parseFrom(list.encodedKvs().concat(list.answer().toByteString()));

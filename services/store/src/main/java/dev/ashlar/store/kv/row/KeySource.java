@@ -3,7 +3,7 @@ package dev.ashlar.store.kv.row;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Reader of the keys of {@code /v1/kv} in the rows of a shard. Belongs to the thread that may read those rows. */
+/** Reader of the keys of {@code /v1/kv} in the rows of a shard. As thread-safe as the table of those rows. */
 public interface KeySource {
     /** Receiver of keys in their order. It must read neither values nor other keys. */
     @FunctionalInterface

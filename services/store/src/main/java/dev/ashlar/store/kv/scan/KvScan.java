@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+import dev.ashlar.mvcc.ParallelReads;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.row.KeySource;
 import dev.ashlar.store.kv.row.Keys;
@@ -34,13 +35,14 @@ public final class KvScan {
         this.closing = closing;
     }
 
-    /** Returns the page. A key under a lease expires when its lease does. */
+    /**
+     * Returns the page. A key under a lease expires when its lease does.
+     *
+     * @param keys those of a view, since several threads may read their values
+     */
     public ScanPage run(KeySource keys) throws IOException {
         keys.scan(range(), request.reverse(), this::take);
-        List<Item> items = new ArrayList<>(found.size());
-        for (Found one : found) {
-            items.add(one.key().item(one.name(), keys.endMs(one.key())));
-        }
+        List<Item> items = new ParallelReads().all(found, 1, one -> one.key().item(one.name(), keys.endMs(one.key())));
         return new ScanPage(items, more, omits);
     }
 
