@@ -22,6 +22,8 @@ cached() {
     mkdir -p "$cache/$1"
   fi
   entry=$cache/$1/$(digest <<< "$2")
+  # A hit does not wait for the build of another entry.
+  if [ -f "$entry/.complete" ]; then touch -c "$entry"; return; fi
   (
     if command -v flock > /dev/null && ! flock -n 9; then
       echo "Waiting for another build of $1"

@@ -211,6 +211,13 @@ class NativeBuildTest {
         assertThat(Programs.ok(checkout, "bash", "-ec", script)).hasLineCount(10);
     }
 
+    @Test
+    void aHitDoesNotWaitForTheBuildOfAnotherEntry() throws Exception {
+        String script = "ASHLAR_CACHE=cache; . bin/cache.sh; cached tool 1 true; cached tool 2 cached tool 1 false";
+
+        assertThat(Programs.ok(checkout, "bash", "-ec", script)).doesNotContain("Waiting");
+    }
+
     private String ok(String command, String... variables) throws Exception {
         Ended ended = run(command, variables);
         assertThat(ended.code()).as(ended.text()).isZero();
