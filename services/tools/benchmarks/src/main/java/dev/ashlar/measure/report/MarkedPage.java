@@ -3,6 +3,7 @@ package dev.ashlar.measure.report;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 import dev.ashlar.bench.report.Markdown;
 
@@ -11,6 +12,8 @@ import dev.ashlar.bench.report.Markdown;
  * <!-- name:end -->}; what people wrote around them stays.
  */
 public final class MarkedPage {
+    private static final int LINE_CHARS_MAX = 120;
+
     private MarkedPage() {}
 
     /** {@code page} with the part {@code name} replaced, or appended when the page has no such markers. */
@@ -39,6 +42,18 @@ public final class MarkedPage {
         if (file.getParent() != null) {
             Files.createDirectories(file.getParent());
         }
-        Files.writeString(file, replace(page, name, Markdown.wrap(content)));
+        Files.writeString(
+                file,
+                replace(
+                        page,
+                        name,
+                        Markdown.wrap(content).lines().map(MarkedPage::narrowed).collect(Collectors.joining("\n"))));
+    }
+
+    /** Removes the padding from a row of a table that is too wide for the page. */
+    private static String narrowed(String line) {
+        return line.startsWith("|") && line.length() > LINE_CHARS_MAX
+                ? line.replaceAll(" {2,}", " ").replaceAll("-{3,}", "--")
+                : line;
     }
 }

@@ -20,6 +20,15 @@ class MarkedPageTest {
     }
 
     @Test
+    void aTableThatIsTooWideLosesItsPadding(@TempDir Path dir) throws IOException {
+        Path page = dir.resolve("page.md");
+
+        MarkedPage.write(page, "x", "| a" + " ".repeat(120) + "|\n|:" + "-".repeat(121) + "|\n\n| b   |");
+
+        assertThat(Files.readString(page)).contains("| a |\n|:--|\n\n| b   |");
+    }
+
+    @Test
     void writtenTextIsWrappedAndTablesAreNot(@TempDir Path dir) throws IOException {
         Path page = dir.resolve("page.md");
         String row = "| " + "x ".repeat(70) + "|";
