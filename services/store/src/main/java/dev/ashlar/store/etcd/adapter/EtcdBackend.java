@@ -62,6 +62,18 @@ public final class EtcdBackend implements Backend {
             .<Class<?>>map(method -> method.request().getClass())
             .collect(Collectors.toUnmodifiableSet());
 
+    private static final Set<Method> CHANGES_OF_RIGHTS = Set.of(
+            Method.AUTH_ENABLE,
+            Method.AUTH_DISABLE,
+            Method.USER_ADD,
+            Method.USER_DELETE,
+            Method.USER_CHANGE_PASSWORD,
+            Method.USER_GRANT_ROLE,
+            Method.USER_REVOKE_ROLE,
+            Method.ROLE_DELETE,
+            Method.ROLE_GRANT_PERMISSION,
+            Method.ROLE_REVOKE_PERMISSION);
+
     private final int number;
     private final String name;
     private final Load load;
@@ -116,11 +128,20 @@ public final class EtcdBackend implements Backend {
             return Future.failedFuture(guestRefusal(caller));
         }
         if (!permissions.areNeeded() || !LeaseRights.applyTo(request)) {
-            return askAs(caller, asker -> leader.ask(number, method, request, asker));
+            Future<ByteString> response = askAs(caller, asker -> leader.ask(number, method, request, asker));
+            return CHANGES_OF_RIGHTS.contains(method) ? response.compose(this::onceAppliedHere) : response;
         }
         return Future.succeededFuture()
                 .compose(now -> LeaseRights.check(grants(caller), request, keys -> leaseKeys(keys, caller)))
                 .compose(permitted -> leader.ask(number, method, request, asker(caller)));
+    }
+
+    /**
+     * The local replica checks the rights for serializable reads and maintenance calls, so, as in etcd, a change of rights
+     * is applied here before its response. The change is committed, so a replica that is behind does not fail the call.
+     */
+    private Future<ByteString> onceAppliedHere(ByteString response) {
+        return local.isSettled() ? caughtUp().otherwiseEmpty().map(response) : Future.succeededFuture(response);
     }
 
     private Future<LeaseTimeToLiveResponse> leaseKeys(LeaseTimeToLiveRequest request, Caller caller) {

@@ -189,8 +189,6 @@ class ForwardingTest {
         HostClient root = login(anybody, store, "root");
         HostClient guest = login(anybody, store, "guest");
         String serializable = "{\"key\":\"YQ==\",\"serializable\":true}";
-        cluster.await("the follower to have the users", () -> anybody.call(store, "kv/range", serializable)
-                .has("code"));
 
         allBut(store).forEach(ServerProcess::freeze);
         try {
@@ -208,6 +206,33 @@ class ForwardingTest {
             allBut(store).forEach(ServerProcess::thaw);
             cluster.stores().forEach(cluster::awaitReady);
             cluster.awaitLeaders();
+        }
+    }
+
+    /** A follower learns of a commit a few milliseconds after the leader has responded, so each round is a race. */
+    @Test
+    void aFollowerEnforcesAChangeOfRightsThatItHasAcknowledged() {
+        assertThat(AshlarCli.run(cluster, "keyspace", "create", "rights").exit())
+                .isZero();
+        HostClient anybody = new HostClient("rights");
+        ServerProcess store = follower();
+        String serializable = "{\"key\":\"YQ==\",\"serializable\":true}";
+        cluster.await("the keyspace", () -> anybody.call(store, "kv/range", serializable)
+                .has("header"));
+        anybody.call(store, "auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
+        anybody.call(store, "auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+
+        for (int round = 0; round < 10; round++) {
+            boolean reads = round % 2 == 0;
+            String path = reads ? "kv/range" : "maintenance/status";
+            String body = reads ? serializable : "{}";
+
+            assertThat(anybody.call(store, "auth/enable", "{}").toString()).contains("header");
+            assertThat(anybody.call(store, path, body).toString()).as(path).contains("user name is empty");
+
+            HostClient root = login(anybody, store, "root");
+            assertThat(root.call(store, "auth/disable", "{}").toString()).contains("header");
+            assertThat(anybody.call(store, path, body).toString()).as(path).contains("header");
         }
     }
 
