@@ -37,10 +37,7 @@ forward_store() {
   eventually 60 "the port is forwarded" grep -q '^Forwarding from' "$work/forward-store"
 }
 
-mkdir -p "$work/operator"
-printf '#!/usr/bin/env bash\nPATH=%q exec %s "$@"\n' "$PATH" \
-  "$([ "$KUBECTL" = kubectl ] || realpath "$TEST_TOOLS/cluster/cluster") kubectl" > "$work/operator/kubectl"
-chmod +x "$work/operator/kubectl"
+kubectl_as_program
 git -C "$(deployed)" config push.default current
 echo /secret >> "$(deployed)/.git/info/exclude"
 cp -r Makefile pom.xml bin "$(deployed)/"

@@ -13,6 +13,14 @@ k() { kubectl "$@"; }
 kn() { kubectl -n "$namespace" "$@"; }
 ka() { kubectl -n argocd "$@"; }
 
+# Writes $work/operator/kubectl for the commands of a guide. As a function, kubectl could not be signalled or inherited.
+kubectl_as_program() {
+  mkdir -p "$work/operator"
+  printf '#!/usr/bin/env bash\nPATH=%q exec %s "$@"\n' "$PATH" \
+    "$([ "$KUBECTL" = kubectl ] || realpath "$TEST_TOOLS/cluster/cluster") kubectl" > "$work/operator/kubectl"
+  chmod +x "$work/operator/kubectl"
+}
+
 server_version() { k version -o json | sed -n '/serverVersion/,$s/.*"gitVersion": *"\([^"]*\)".*/\1/p'; }
 
 environment_up() {

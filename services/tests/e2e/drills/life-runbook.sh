@@ -1,0 +1,74 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
+# The commands of docs/operations/runbook.md, as they are written: those for operators, and a restore from the claim.
+in_production || return 0
+ashlar_program=$repository/services/tools/cli/target/ashlar
+[ -x "$ashlar_program" ] || { not_run "the native command ashlar is not built (make native-build)"; return 0; }
+stage_begin
+kubectl_as_program
+ln -sf "$ashlar_program" "$work/operator/ashlar"
+ln -sfn "$work/tls" "$work/operator/certs"
+
+runbook() { # WORDS: the commands that have them, indented or in backquotes, for this namespace
+  # shellcheck disable=SC2016 # the backquotes of Markdown
+  sed -nE 's/^    (.*)/\1/p; t; s/[^`]*`((kubectl|ashlar) [^`]*)`.*/\1/p' "$repository/docs/operations/runbook.md" |
+    grep -F -- "$1" | uniq | sed "s/-n ashlar /-n $namespace /" | grep . || die "the runbook has no command with '$1'"
+}
+follow_runbook() { # WORDS: runs those commands in this shell, with their output in $work/said
+  local commands
+  commands=$(runbook "$1")
+  eval "$commands" > "$work/said" 2>&1 || die "'$commands' has failed: $(cat "$work/said")"
+}
+said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/said")"; }
+
+(
+  cd "$work/operator" || exit
+  unset -f kubectl
+  export PATH=$PWD:$PATH ASHLAR_TOKEN=$admin_token
+  trap 'jobs -p | xargs -r kill' EXIT
+  follow_runbook port-forward
+  follow_runbook 'export ASHLAR_ENDPOINT'
+  follow_runbook 'export ASHLAR_CA_FILE'
+  eventually 60 "both ports are forwarded" ashlar events
+  follow_runbook 'ashlar status  '
+  said store-2
+  eventually 120 "the shards would serve without store-2" follow_runbook 'ashlar gate'
+  follow_runbook 'ashlar drain'
+  ashlar undrain store-2 > /dev/null
+  follow_runbook 'ashlar finalize --check'
+  seen "status, events, gate, drain and finalize --check work through the forwarded ports, with TLS"
+)
+
+writers_clean
+kn create job backup-now --from=cronjob/backup > /dev/null
+kn wait --for=condition=Complete job/backup-now --timeout=300s > /dev/null || die "no backup: $(kn logs job/backup-now --tail=5)"
+has_a_time() { follow_runbook lastSuccessfulTime; said '^20'; }
+eventually 60 "the CronJob has the time of the backup" has_a_time
+follow_runbook store-backup
+said 'ashlar-.*\.backup'
+file=$(grep -o 'ashlar-[^ /]*\.backup' "$work/said" | tail -n 1)
+put "$(service_url)" life/after-backup lost
+
+has_stopped() { follow_runbook 'get pods -l'; said 'No resources found'; }
+component_on stop
+push "Stop"
+eventually 300 "the runbook's command lists no pod" has_stopped
+follow_runbook 'delete pvc -l'
+[ "$(kn get pvc -o name)" = persistentvolumeclaim/backup ] || die "the claims that are left: $(kn get pvc -o name)"
+component_off stop
+component_on restore
+echo "restoreFrom=/backup/$file" >> "$(overlay_file parameters.env)"
+push "Restore"
+becomes_healthy
+follow_runbook job/restore
+said "$file"
+all_stages_are_there
+[ "$(status_of life/after-backup)" = 404 ] || die "a key that was written after the backup is there"
+seen "restored from $file"
+
+before=$(store_uids)
+component_off restore
+edit parameters.env '/^restoreFrom=\/backup\//d'
+push "End the restore"
+becomes_healthy
+[ "$(store_uids)" = "$before" ] || die "the end of the restore has restarted a store"
+kn delete job backup-now --ignore-not-found > /dev/null
