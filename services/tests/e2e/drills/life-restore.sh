@@ -3,8 +3,7 @@
 in_production || return 0
 stage_begin
 writers_clean
-kn create job backup-now --from=cronjob/backup > /dev/null
-kn wait --for=condition=Complete job/backup-now --timeout=300s > /dev/null || die "no backup: $(kn logs job/backup-now --tail=5)"
+back_up_now backup-now
 kn delete job backup-now > /dev/null
 put "$(service_url)" life/after-backup lost
 

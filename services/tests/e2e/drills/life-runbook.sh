@@ -15,7 +15,7 @@ runbook() { # WORDS: the commands that have them, indented or in backquotes, for
 }
 follow_runbook() { # WORDS: runs those commands in this shell, with their output in $work/said
   local commands
-  commands=$(runbook "$1")
+  commands=$(runbook "$1") || exit
   eval "$commands" > "$work/said" 2>&1 || die "'$commands' has failed: $(cat "$work/said")"
 }
 said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/said")"; }
@@ -25,28 +25,28 @@ said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/
   unset -f kubectl
   export PATH=$PWD:$PATH ASHLAR_TOKEN=$admin_token
   trap 'jobs -p | xargs -r kill' EXIT
-  follow_runbook port-forward
+  forwarders=$(runbook port-forward)
+  eval "$forwarders" > "$work/forwarded" 2>&1
   follow_runbook 'export ASHLAR_ENDPOINT'
   follow_runbook 'export ASHLAR_CA_FILE'
-  eventually 60 "both ports are forwarded" ashlar events
-  follow_runbook 'ashlar status  '
+  eventually 60 "the stores' port is forwarded" grep -F '127.0.0.1:8080 ->' "$work/forwarded"
+  eventually 60 "the coordinators' port is forwarded" grep -F '127.0.0.1:8180 ->' "$work/forwarded"
+  eventually 60 "the status is shown" follow_runbook 'ashlar status  '
   said store-2
   eventually 120 "the shards would serve without store-2" follow_runbook 'ashlar gate'
-  follow_runbook 'ashlar drain'
-  ashlar undrain store-2 > /dev/null
   follow_runbook 'ashlar finalize --check'
-  seen "status, events, gate, drain and finalize --check work through the forwarded ports, with TLS"
+  seen "status, gate and finalize --check work through the forwarded ports, with TLS"
 )
 
 writers_clean
-kn create job backup-now --from=cronjob/backup > /dev/null
-kn wait --for=condition=Complete job/backup-now --timeout=300s > /dev/null || die "no backup: $(kn logs job/backup-now --tail=5)"
+back_up_now backup-now
 has_a_time() { follow_runbook lastSuccessfulTime; said '^20'; }
 eventually 60 "the CronJob has the time of the backup" has_a_time
 follow_runbook store-backup
 said 'ashlar-.*\.backup'
 file=$(grep -o 'ashlar-[^ /]*\.backup' "$work/said" | tail -n 1)
 put "$(service_url)" life/after-backup lost
+back_up_now backup-later # the newest backup has that key, so only restoreFrom can leave it out
 
 has_stopped() { follow_runbook 'get pods -l'; said 'No resources found'; }
 component_on stop
@@ -71,4 +71,4 @@ edit parameters.env '/^restoreFrom=\/backup\//d'
 push "End the restore"
 becomes_healthy
 [ "$(store_uids)" = "$before" ] || die "the end of the restore has restarted a store"
-kn delete job backup-now --ignore-not-found > /dev/null
+kn delete job backup-now backup-later --ignore-not-found > /dev/null

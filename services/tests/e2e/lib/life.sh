@@ -38,6 +38,11 @@ all_stages_are_there() {
   done
 }
 
+back_up_now() { # JOB
+  kn create job "$1" --from=cronjob/backup > /dev/null
+  kn wait --for=condition=Complete "job/$1" --timeout=300s > /dev/null || die "no backup: $(kn logs "job/$1" --tail=5)"
+}
+
 store_names() { seq -f 'store-%g' 0 $(($(set_field '{.spec.replicas}') - 1)); }
 store_uids() { kn get pods -l app.kubernetes.io/name=store -o 'jsonpath={.items[*].metadata.uid}'; }
 stores_serve() { on_version "$(store_names | sed 's/store-//')" "$1" || die "not all stores serve with $1"; } # TAG

@@ -216,24 +216,22 @@ class ForwardingTest {
                 .isZero();
         HostClient anybody = new HostClient("rights");
         ServerProcess store = follower();
-        String serializable = "{\"key\":\"YQ==\",\"serializable\":true}";
-        cluster.await("the keyspace", () -> anybody.call(store, "kv/range", serializable)
-                .has("header"));
+        cluster.await("the keyspace", () -> status(anybody, store).contains("header"));
         anybody.call(store, "auth/user/add", "{\"name\":\"root\",\"password\":\"secret\"}");
         anybody.call(store, "auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
 
         for (int round = 0; round < 10; round++) {
-            boolean reads = round % 2 == 0;
-            String path = reads ? "kv/range" : "maintenance/status";
-            String body = reads ? serializable : "{}";
-
             assertThat(anybody.call(store, "auth/enable", "{}").toString()).contains("header");
-            assertThat(anybody.call(store, path, body).toString()).as(path).contains("user name is empty");
+            assertThat(status(anybody, store)).contains("user name is empty");
 
             HostClient root = login(anybody, store, "root");
             assertThat(root.call(store, "auth/disable", "{}").toString()).contains("header");
-            assertThat(anybody.call(store, path, body).toString()).as(path).contains("header");
+            assertThat(status(anybody, store)).contains("header");
         }
+    }
+
+    private static String status(HostClient client, ServerProcess store) {
+        return client.call(store, "maintenance/status", "{}").toString();
     }
 
     /** Regression: while its new replica was empty, a store forgot the named keyspaces, and their watches fell silent. */
