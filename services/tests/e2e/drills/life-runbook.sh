@@ -24,9 +24,13 @@ said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/
   cd "$work/operator" || exit
   unset -f kubectl
   export PATH=$PWD:$PATH ASHLAR_TOKEN=$admin_token
-  trap 'jobs -p | xargs -r kill' EXIT
-  forwarders=$(runbook port-forward)
-  eval "$forwarders" > "$work/forwarded" 2>&1
+  forwarders=()
+  trap 'kill "${forwarders[@]}" 2> /dev/null || true' EXIT
+  for service in store coordinator; do
+    commands=$(runbook "port-forward service/$service")
+    eval "$commands" >> "$work/forwarded" 2>&1
+    forwarders+=($!)
+  done
   follow_runbook 'export ASHLAR_ENDPOINT'
   follow_runbook 'export ASHLAR_CA_FILE'
   eventually 60 "the stores' port is forwarded" grep -F '127.0.0.1:8080 ->' "$work/forwarded"
