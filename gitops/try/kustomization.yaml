@@ -7,7 +7,7 @@ resources:
   - store
 # The version of this checkout, which `make kind-images` and `make publish` build.
 images:
-  - {name: registry.example/ashlar/coordinator, newTag: 0.5.0}
-  - {name: registry.example/ashlar/store, newTag: 0.5.0}
+  - {name: registry.example/ashlar/coordinator, newTag: 0.6.0}
+  - {name: registry.example/ashlar/store, newTag: 0.6.0}
 components:
   - ../components/open

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2154 # sourced by ../run
 # A cluster with the manifests and images of the last release follows docs/operations/upgrade.md under load: a merge,
 # a release of each service, and `finalize`. No request fails and no write is lost. RELEASED names the commit.
-released=${RELEASED:-d5d54322}
+released=${RELEASED:-fd8f626f}
 client_up
 replace_by_release "$released"
 unedited=$(head_commit)

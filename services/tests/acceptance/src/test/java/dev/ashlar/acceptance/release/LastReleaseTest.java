@@ -75,12 +75,18 @@ class LastReleaseTest {
     @Test
     @Tag("old-release")
     void upgradeThatSkipsAReleaseAndRollbackKeepServing() throws Exception {
-        upgradeWithinTheFormat(Release.V0_3);
+        upgradeWithinTheFormat(Release.V0_4);
     }
 
     @Test
     @Tag("old-release")
     void upgradeThatSkipsTwoReleasesAndRollbackKeepServing() throws Exception {
+        upgradeWithinTheFormat(Release.V0_3);
+    }
+
+    @Test
+    @Tag("old-release")
+    void upgradeThatSkipsThreeReleasesAndRollbackKeepServing() throws Exception {
         upgradeWithinTheFormat(Release.V0_2);
     }
 

@@ -14,8 +14,11 @@ import dev.ashlar.launch.Programs;
  * @param cliModule the folder of its command line within the build
  */
 record Release(String version, String variable, String suite, String cliModule) {
+    /** Commit fd8f626f, with data format 4. */
+    static final Release LAST = new Release("0.5.0", "ASHLAR_LAST_RELEASE", "release", "services/tools/cli");
+
     /** Commit d5d54322, with data format 4. */
-    static final Release LAST = new Release("0.4.0", "ASHLAR_LAST_RELEASE", "release", "services/tools/cli");
+    static final Release V0_4 = new Release("0.4.0", "ASHLAR_RELEASE_0_4", "old-release", "services/tools/cli");
 
     /** Commit d01e7e21, with data format 4. */
     static final Release V0_3 = new Release("0.3.0", "ASHLAR_RELEASE_0_3", "old-release", "services/tools/cli");

@@ -49,6 +49,14 @@ class RestoreAcrossReleasesTest {
         interruptAndResume(isOldStore, isOldCli);
     }
 
+    @ParameterizedTest(name = "begun by an old store: {0}, by an old command line: {1}")
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    @Tag("old-release")
+    void theReleaseBeforeTheLastResumesToo(boolean isOldStore, boolean isOldCli) throws Exception {
+        release = Release.V0_4;
+        interruptAndResume(isOldStore, isOldCli);
+    }
+
     private void interruptAndResume(boolean isOldStore, boolean isOldCli) throws Exception {
         Archive archive = Archive.unpack("backup-a94f0ffe", directory);
         String name = "restore-" + isOldStore + "-" + isOldCli;
@@ -64,10 +72,11 @@ class RestoreAcrossReleasesTest {
             Ran resumed = ashlar(!isOldCli, http.url(), "restore", "--resume", archive.backup());
 
             succeeds(resumed);
+            boolean countsKeys = release.equals(Release.LAST);
             assertThat(resumed.output().contains("unverified"))
                     .as(resumed.output())
-                    .isEqualTo(isOldCli && !isOldStore);
-            if (isOldCli && release.equals(Release.LAST)) {
+                    .isEqualTo(isOldCli && !isOldStore && !countsKeys);
+            if (isOldCli && !release.equals(Release.V0_3)) {
                 resumeOneKeyspace(http, archive.backup());
             }
 
@@ -81,8 +90,9 @@ class RestoreAcrossReleasesTest {
     }
 
     @Test
-    @Tag("release")
+    @Tag("old-release")
     void aLeaderThatCannotCountLeavesTheFiguresUnverified() throws Exception {
+        release = Release.V0_4;
         Archive archive = Archive.unpack("backup-a94f0ffe", directory);
         try (LocalCluster cluster = LocalCluster.start("restore-mixed", ClusterSize.ONE_COORDINATOR, settings(true))) {
             awaitKeyTable(cluster);

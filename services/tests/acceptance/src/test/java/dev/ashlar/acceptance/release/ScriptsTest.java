@@ -10,6 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import dev.ashlar.acceptance.cluster.ClusterSize;
 import dev.ashlar.acceptance.cluster.LocalCluster;
@@ -85,18 +87,16 @@ class ScriptsTest {
         compare(Release.LAST, TOKENS, Map.of());
     }
 
-    @Test
-    @Tag("old-release")
-    void scriptsOfTheReleaseBeforeHaveTheSameEffects() throws Exception {
-        compareCommandLines(Release.V0_3);
-        compare(Release.V0_3, TOKENS, Map.of());
+    static List<Release> olderReleases() {
+        return List.of(Release.V0_4, Release.V0_3, Release.V0_2);
     }
 
-    @Test
+    @ParameterizedTest
+    @MethodSource("olderReleases")
     @Tag("old-release")
-    void scriptsOfAnOlderReleaseHaveTheSameEffects() throws Exception {
-        compareCommandLines(Release.V0_2);
-        compare(Release.V0_2, TOKENS, Map.of());
+    void scriptsOfAnOlderReleaseHaveTheSameEffects(Release release) throws Exception {
+        compareCommandLines(release);
+        compare(release, TOKENS, Map.of());
     }
 
     private void compareCommandLines(Release release) throws Exception {
