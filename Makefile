@@ -1,7 +1,7 @@
 # `make` or `make help` lists the targets. The recipes are in bin/*.mk.
 .DEFAULT_GOAL := help
 .PHONY: help run demo build test lint format generate install-client bench e2e native-build dist images dev-image publish
-.PHONY: release promote rollback scale switch recover keyspace cluster
+.PHONY: release promote rollback scale switch recover verify-backup keyspace cluster
 
 include bin/build.mk bin/deploy.mk bin/test.mk bin/bench.mk bin/release.mk
 
@@ -45,6 +45,8 @@ switch: ## TO=stopped: change the environment (automatic, rolling, partitioned, 
 	@bin/rollout switch "$(TO)"
 recover: ## AT=2027-01-31T14:05:09Z or AT=latest: make a backup of that time from the archive (TIMELINE, EXCLUDE, DISK)
 	@bin/rollout recover "$(AT)" "$(TIMELINE)" "$(EXCLUDE)" "$(DISK)"
+verify-backup: ## OVERLAY=FOLDER: verify the backup of a stopped cluster, before its claims are deleted for a restore
+	@bin/rollout verify-backup
 keyspace: ## NAME=team-a: one more etcd keyspace in this cluster (QUOTA=128MiB, RATE=500, RETENTION=1h)
 	@bin/keyspace "$(NAME)" "$(QUOTA)" "$(RATE)" "$(RETENTION)"
 cluster: ## NAME=staging: one more cluster from this repository, in clusters/NAME

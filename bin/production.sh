@@ -151,3 +151,49 @@ withdraw_recovery() {
   set_recovery
   drop recover
 }
+
+step_after_stop() { echo "$make verify-backup      # prints the command that deletes the claims"; }
+
+# With the components stop and restore, the Job `restore` only verifies. An earlier Job goes first: its result may be
+# that of another backup.
+verify_backup() {
+  local jobs conditions line shown='' deadline=$((SECONDS + wait_s))
+  uses stop || die "the cluster runs: $make switch TO=stopped comes first; nothing was changed"
+  if [ "$wait_s" = 0 ] || ! can_see_jobs; then
+    die "the result of the Job must be read: set KUBECONFIG, and WAIT above 0; nothing was changed"
+  fi
+  switch stopped
+  service=store again="$make verify-backup again"
+  until jobs=$(kube -n "$namespace" get jobs -o name) && ! grep -q '/restore$' <<< "$jobs"; do
+    [ $SECONDS -lt $deadline ] || die "an earlier Job restore is still in $namespace, so delete no claim. To continue: $again"
+    sleep 1
+  done
+  editing=("$list")
+  use restore
+  commit 'Verify the backup' '' 'verify-backup' "$list"
+  deadline=$((SECONDS + wait_s))
+  while true; do
+    conditions=$(kube -n "$namespace" get job restore -o 'jsonpath={.status.conditions[?(@.status=="True")].type}') ||
+      conditions=missing
+    line=$(recovery_progress restore "$conditions")
+    [ "$line" = "$shown" ] || say "$line"
+    shown=$line
+    [[ " $conditions " != *' Failed '* ]] ||
+      die "the backup is not verified, so delete no claim. Fix the cause, or start the cluster again: $make switch TO=$(usual_environment)"
+    [[ " $conditions " != *' Complete '* || ! $line =~ ^restore:\ verified\ (/[[:print:]]+)\ with\ [0-9]+\ keys, ]] || break
+    [ $SECONDS -lt $deadline ] ||
+      die "not verified after $wait_s s, so delete no claim. The image and the overlay's ?ref= must be 0.6.0 or later. To continue, with a higher WAIT: $again"
+    sleep 1
+  done
+  editing=("${recovery_files[@]}")
+  set_parameter restoreFrom "${BASH_REMATCH[1]}"
+  drop restore
+  commit 'Pin the verified backup' "$line" 'verify-backup done' "${recovery_files[@]}"
+  cat << END
+rollout: these steps replace the cluster with that backup, and discard all later writes:
+  $(claim_deletion)
+  $make switch TO=recovery
+  $make switch TO=$(usual_environment)
+To keep the cluster as it is, run only the last step.
+END
+}

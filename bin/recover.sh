@@ -178,13 +178,26 @@ await_recovery() { # TIME TIMELINE EXCLUDE DISK
   cat << END
 rollout: the backup is verified. These steps replace the cluster with it, and discard all later writes:
   $make switch TO=stopped
-  kubectl -n $namespace delete pvc -l app.kubernetes.io/part-of=ashlar
+  $(step_after_stop)
   $make switch TO=recovery
   $make switch TO=$(usual_environment)
 Stop the clients first: the restore refuses a cluster with keys. If a canary is running, $make rollback after the first step.
 To keep the cluster as it is, run only the last step.
 END
 }
+
+step_after_stop() { claim_deletion; }
+
+# The command that deletes the claims of stores and coordinators. It names them, since a label may be on `backup` too.
+claim_deletion() {
+  local claims
+  claims=$(kube -n "$namespace" get pvc -o name) ||
+    { echo "# delete the claims data-store-N and data-coordinator-N by name; kubectl cannot list them from here"; return; }
+  claims=$(sed -nE 's/^.*[/](data-(store|coordinator)-[0-9]+)$/\1/p' <<< "$claims" | xargs)
+  if [ -n "$claims" ]; then echo "kubectl -n $namespace delete pvc $claims"; else echo "# no store or coordinator has a claim"; fi
+}
+
+verify_backup() { die "verify-backup needs a production overlay: set OVERLAY=FOLDER; nothing was changed"; }
 
 usual_environment() {
   local started

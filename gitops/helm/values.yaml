@@ -132,6 +132,7 @@ backup:
 
 restore:
   # A Job that fills an empty cluster from the newest backup. Needs backup.enabled. Set it back when the Job is done.
+  # Together with `stopped`, the Job is named verify-backup, and only verifies that backup.
   enabled: false
   # A file of the claim, in place of the newest.
   file:

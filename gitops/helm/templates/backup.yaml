@@ -33,7 +33,7 @@ spec:
   containers:
     - name: {{ $name }}
       image: {{ include "ashlar.image" (list $root "store") }}
-      args: [{{ $name }}, {{ list "/backup" $restore.file | compact | join "/" | quote }}]
+      args: [{{ $name }}, {{ list "/backup" $restore.file | compact | join "/" | quote }}{{ if and $restore $root.Values.stopped }}, --verify{{ end }}]
       env:
         {{- include "ashlar.env" $env | trim | nindent 8 }}
       {{- with $s3 }}
@@ -152,12 +152,14 @@ spec:
             onExitCodes: {containerName: backup, operator: In, values: [4]}
       template:
         {{- include "ashlar.jobPod" (list . "backup") | nindent 8 }}
+{{- end }}
 {{- if (.Values.restore).enabled }}
 ---
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: restore
+  {{- /* Helm cannot replace a Job, so the one that only verifies has its own name. */}}
+  name: {{ if .Values.stopped }}verify-backup{{ else }}restore{{ end }}
   namespace: {{ quote .Release.Namespace }}
   annotations:
     argocd.argoproj.io/sync-options: Replace=true,Force=true
@@ -170,6 +172,5 @@ spec:
         onExitCodes: {containerName: restore, operator: In, values: [2, 3]}
   template:
     {{- include "ashlar.jobPod" (list . "restore") | nindent 4 }}
-{{- end }}
 {{- end }}
 {{- end }}

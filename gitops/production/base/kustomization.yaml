@@ -30,6 +30,8 @@ patches:
   - path: zones.yaml
   - target: {name: archiver|store-archiver|restore|recover|store-recover}
     patch: '{kind: Any, metadata: {name: any, annotations: {ashlar.dev/omit: unused}}}'
+  - target: {kind: PersistentVolumeClaim, name: backup}
+    patch: '{kind: Any, metadata: {name: any, annotations: {kustomize.toolkit.fluxcd.io/prune: disabled}}}'
   - patch: |
       apiVersion: apps/v1
       kind: StatefulSet

@@ -39,6 +39,26 @@ patch: |
 apiVersion: builtin
 kind: PatchTransformer
 metadata:
+  name: restore-before-sidecars # a merge by name moves the container to the front
+target: {annotationSelector: ashlar.dev/verify}
+patch: |
+  apiVersion: batch/v1
+  kind: Job
+  metadata: {name: restore}
+  spec: {template: {spec: {containers: [{name: restore}]}}}
+---
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
+  name: verify
+target: {annotationSelector: ashlar.dev/verify}
+patch: |
+  - {op: remove, path: /metadata/annotations/ashlar.dev~1verify}
+  - {op: add, path: /spec/template/spec/containers/0/args/-, value: --verify}
+---
+apiVersion: builtin
+kind: PatchTransformer
+metadata:
   name: omit
 target: {annotationSelector: ashlar.dev/omit}
 patch: '{$patch: delete, kind: Any, metadata: {name: any}}'

@@ -1,5 +1,5 @@
 # A Job fills an empty cluster from the newest backup, from the file of the parameter restoreFrom, or from the result of
-# ../recover. It refuses a cluster that has keys.
+# ../recover. It refuses a cluster that has keys. Together with ../stop, it only verifies that backup.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

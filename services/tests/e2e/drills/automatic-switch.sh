@@ -26,6 +26,6 @@ kn create job backup-now --from=cronjob/backup > /dev/null
 kn wait --for=condition=Complete job/backup-now --timeout=300s > /dev/null || die "no backup: $(kn logs job/backup-now --tail=5)"
 kn delete job backup-now > /dev/null
 switch_to stopped
-kn delete pvc -l app.kubernetes.io/part-of=ashlar > /dev/null
+delete_data_claims
 switch_to recovery
 switch_to automatic

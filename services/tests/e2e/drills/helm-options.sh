@@ -43,7 +43,9 @@ kn wait --for=condition=Complete job/backup-now --timeout=300s > /dev/null || di
 kn delete job backup-now > /dev/null
 with_options "store.tag=$new,stopped=true"
 eventually 240 "all pods are gone" no_pods
-kn delete pvc -l app.kubernetes.io/part-of=ashlar > /dev/null
+with_options "store.tag=$new,stopped=true,restore.enabled=true"
+kn wait --for=condition=Complete job/verify-backup --timeout=300s > /dev/null || die "not verified: $(kn logs job/verify-backup --tail=5)"
+delete_data_claims
 with_options "store.tag=$new,restore.enabled=true"
 kn wait --for=condition=Complete job/restore --timeout=600s > /dev/null || die "no restore: $(kn logs job/restore --tail=5)"
 eventually 60 "the key is back" reads "$(service_url)" drill/options kept

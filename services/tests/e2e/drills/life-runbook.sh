@@ -44,35 +44,31 @@ said() { grep -qE -- "$1" "$work/said" || die "'$1' is missing in: $(cat "$work/
 
 writers_clean
 back_up_now backup-now
-has_a_time() { follow_runbook lastSuccessfulTime; said '^20'; }
-eventually 60 "the CronJob has the time of the backup" has_a_time
-follow_runbook store-backup
-said 'ashlar-.*\.backup'
-file=$(grep -o 'ashlar-[^ /]*\.backup' "$work/said" | tail -n 1)
+file=$(kn logs job/backup-now | sed -n 's|^backup: \(/backup/ashlar-[^ ]*\.backup\), .*|\1|p')
+[ -n "$file" ] || die "the Job names no backup: $(kn logs job/backup-now --tail=5)"
 put "$(service_url)" life/after-backup lost
 back_up_now backup-later # the newest backup has that key, so only restoreFrom can leave it out
 
-has_stopped() { follow_runbook 'get pods -l'; said 'No resources found'; }
-component_on stop
-push "Stop"
-eventually 300 "the runbook's command lists no pod" has_stopped
-follow_runbook 'delete pvc -l'
+follow_rollout() { (cd "$(deployed)" && export ASHLAR=$repository OVERLAY=$namespace ENVIRONMENT='' && follow_runbook "bin/rollout $1"); }
+echo "restoreFrom=$file" >> "$(overlay_file parameters.env)"
+push "Choose the backup"
+follow_rollout 'switch stopped'
+follow_rollout verify-backup
+said "verified $file with [0-9]+ keys, made at 20"
+printed=$(grep '^  kubectl .* delete pvc ' "$work/said") || die "no claims are named: $(cat "$work/said")"
+follow_runbook 'delete pvc'
+eval "$printed --ignore-not-found" > /dev/null # the claims of further stores
 [ "$(kn get pvc -o name)" = persistentvolumeclaim/backup ] || die "the claims that are left: $(kn get pvc -o name)"
-component_off stop
-component_on restore
-echo "restoreFrom=/backup/$file" >> "$(overlay_file parameters.env)"
-push "Restore"
+follow_rollout 'switch recovery'
 becomes_healthy
 follow_runbook job/restore
-said "$file"
+said "done ${file##*/}"
 all_stages_are_there
 [ "$(status_of life/after-backup)" = 404 ] || die "a key that was written after the backup is there"
 seen "restored from $file"
 
 before=$(store_uids)
-component_off restore
-edit parameters.env '/^restoreFrom=\/backup\//d'
-push "End the restore"
+follow_rollout 'switch automatic'
 becomes_healthy
 [ "$(store_uids)" = "$before" ] || die "the end of the restore has restarted a store"
 kn delete job backup-now backup-later --ignore-not-found > /dev/null

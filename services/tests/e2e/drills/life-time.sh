@@ -14,7 +14,9 @@ steps=$(rollout recover "$(date -u -d "@$target" +%Y-%m-%dT%H:%M:%SZ)") || die "
 [[ $steps == *'the backup is verified'* ]] || die "$steps"
 reads "$(service_url)" life/after-mistake lost
 rollout switch stopped
-kn delete pvc -l app.kubernetes.io/part-of=ashlar > /dev/null
+steps=$(rollout verify-backup) || die "$steps"
+[[ $steps == *'verified /backup/point-in-time-'* ]] || die "another backup was verified: $steps"
+delete_data_claims
 rollout switch recovery
 rollout switch automatic
 becomes_healthy

@@ -27,7 +27,7 @@ sed "s|registry.example/ashlar/store:.*|$REGISTRY/ashlar/store:$(current_version
 kn wait --for=jsonpath='{.status.phase}'=Succeeded pod/recover --timeout=180s > /dev/null || die "no recovery: $(kn logs pod/recover --tail=5)"
 seen "recovered from the disk of store-0: $(kn logs pod/recover --tail=1)"
 kn delete pod recover > /dev/null
-kn delete pvc -l app.kubernetes.io/part-of=ashlar > /dev/null
+delete_data_claims
 restored_from() { sed -i "s/claimName: .*}/claimName: $1}/" "$(deployed)/gitops/components/restore/restore.yaml"; }
 restored_from recovered
 switch_environment recovery

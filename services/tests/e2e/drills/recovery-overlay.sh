@@ -17,7 +17,7 @@ switch_environment stopped
 eventually 240 "all pods are gone" no_pods
 seen "stopped $(ms_since "$began") after the push"
 [ -z "${STEADY_S:-}" ] || stays_steady "$STEADY_S"
-kn delete pvc -l app.kubernetes.io/part-of=ashlar > /dev/null
+delete_data_claims
 look_for "one commit forms a new cluster on empty volumes, and a Job fills it from the backup."
 began=$(now_ms)
 switch_environment recovery

@@ -71,6 +71,12 @@ switch_environment() {
 
 no_pods() { [ -z "$(kn get pods -l app.kubernetes.io/part-of=ashlar -o name)" ] || { echo "pods are still there"; return 1; }; }
 
+delete_data_claims() {
+  local claims
+  mapfile -t claims < <(kn get pvc -o name | grep -E '/data-(store|coordinator)-[0-9]+$')
+  kn delete "${claims[@]}" > /dev/null
+}
+
 # Kubernetes looks at a namespace again only after half of its pods' grace period: so they go first.
 delete_namespace() {
   kn delete statefulsets --all --cascade=foreground > /dev/null

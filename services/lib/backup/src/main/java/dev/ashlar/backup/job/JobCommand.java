@@ -9,8 +9,8 @@ import java.util.logging.Logger;
 import dev.ashlar.common.dns.NameCache;
 
 /**
- * Entry point of the Jobs and the archiver: {@code backup DIRECTORY}, {@code restore PATH} and {@code archive}. Wrong
- * arguments end with exit code 2.
+ * Entry point of the Jobs and the archiver: {@code backup DIRECTORY}, {@code restore PATH [--verify]} and
+ * {@code archive}. Wrong arguments end with exit code 2.
  */
 public final class JobCommand {
     private static final int EXIT_USAGE = 2;
@@ -27,15 +27,20 @@ public final class JobCommand {
 
     /** Runs the command and returns the exit code of the process. */
     public static int run(String[] args, Map<String, String> environment) {
-        if (args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
-            System.err.println("usage: backup DIRECTORY, restore PATH, or archive");
+        // An argument and no variable: an older image must fail, and must not report a restore as a verification.
+        boolean verifies = args[0].equals(RESTORE) && args.length == 3 && args[2].equals("--verify");
+        if (!verifies && args.length != (args[0].equals(ARCHIVE) ? 1 : 2)) {
+            System.err.println("usage: backup DIRECTORY, restore PATH [--verify], or archive");
             return EXIT_USAGE;
         }
         NameCache.keepLastAddresses();
         quietLogs();
         return switch (args[0]) {
             case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
-            case RESTORE -> RestoreJob.run(Path.of(args[1]), environment);
+            case RESTORE ->
+                verifies
+                        ? RestoreJob.verify(Path.of(args[1]), environment)
+                        : RestoreJob.run(Path.of(args[1]), environment);
             default -> ArchiveJob.run(environment);
         };
     }

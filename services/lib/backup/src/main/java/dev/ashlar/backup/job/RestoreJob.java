@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ import dev.ashlar.common.backup.BackupException;
  *   <li>{@code done}: exit, whatever clients have written or deleted since.
  * </ul>
  *
+ * <p>{@code restore PATH --verify} chooses and reads the same backup, and needs no cluster. It runs before the claims of
+ * a stopped cluster are deleted.
+ *
  * <p>Exit codes: 0 success, 3 refused, 1 try again.
  */
 final class RestoreJob {
@@ -47,17 +51,38 @@ final class RestoreJob {
     private static final int EXIT_NO = 3;
 
     private final JobSettings settings;
-    private final ApiClient stores;
 
-    private RestoreJob(JobSettings settings, ApiClient stores) {
-        this.settings = settings;
-        this.stores = stores;
+    private RestoreJob(Map<String, String> environment) {
+        this.settings = new JobSettings(environment);
+    }
+
+    @FunctionalInterface
+    private interface Task {
+        void run() throws IOException, InterruptedException;
     }
 
     static int run(Path path, Map<String, String> environment) {
-        JobSettings settings = new JobSettings(environment);
-        try (ApiClient stores = settings.storesOfOneCluster()) {
-            new RestoreJob(settings, stores).restore(path);
+        RestoreJob job = new RestoreJob(environment);
+        return exitCode(() -> {
+            try (ApiClient stores = job.settings.storesOfOneCluster()) {
+                job.restore(stores, path);
+            }
+        });
+    }
+
+    static int verify(Path path, Map<String, String> environment) {
+        return exitCode(() -> {
+            Chosen chosen = new RestoreJob(environment).choose(path);
+            // bin/rollout reads the file's name from this line.
+            System.out.println("restore: verified " + chosen.file() + " with "
+                    + chosen.contents().allKeys() + " keys, made at "
+                    + Instant.ofEpochMilli(chosen.contents().header().createdMs()) + "; nothing was restored");
+        });
+    }
+
+    private static int exitCode(Task task) {
+        try {
+            task.run();
             return 0;
         } catch (RefusedException | AshlarException | IOException e) {
             boolean mayPass = mayPass(e);
@@ -79,8 +104,8 @@ final class RestoreJob {
         };
     }
 
-    private void restore(Path path) throws IOException, InterruptedException {
-        String state = readMark();
+    private void restore(ApiClient stores, Path path) throws IOException, InterruptedException {
+        String state = readMark(stores);
         if (state.startsWith("done")) {
             System.out.println("restore: this cluster was restored already (" + state + "), nothing was changed");
             return;
@@ -189,7 +214,7 @@ final class RestoreJob {
         }
     }
 
-    private String readMark() throws InterruptedException {
+    private static String readMark(ApiClient stores) throws InterruptedException {
         Answer mark = KeyGate.read(stores, Paths.key(Contents.RESTORE_MARK));
         if (!mark.ok() && mark.status() != 404) {
             throw Problem.of(mark);

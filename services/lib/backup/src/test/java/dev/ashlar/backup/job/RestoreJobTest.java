@@ -1,8 +1,12 @@
 package dev.ashlar.backup.job;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -302,6 +306,48 @@ class RestoreJobTest {
 
         assertThat(run(file)).isZero();
         assertThat(keys.get(Contents.RESTORE_MARK)).startsWith("done");
+    }
+
+    @Test
+    void aVerificationNamesTheBackupThatARestoreTakesAndWritesNothing() throws IOException {
+        try (FakeS3 s3 = new FakeS3()) {
+            settings.putAll(s3.settings());
+            settings.put("ASHLAR_STORE_URL", store.url());
+            s3.objects.put("team a/ashlar-6.backup", Samples.backup(6_000, item("a", "1"), item("b", "2")));
+            s3.objects.put("team a/ashlar-7.backup", Samples.backup(7_000));
+            PrintStream original = System.out;
+            ByteArrayOutputStream log = new ByteArrayOutputStream();
+
+            System.setOut(new PrintStream(log, true, StandardCharsets.UTF_8));
+            try {
+                assertThat(verify(directory)).isZero();
+            } finally {
+                System.setOut(original);
+            }
+
+            assertThat(log.toString(StandardCharsets.UTF_8))
+                    .contains("restore: verified " + directory.resolve("ashlar-6.backup")
+                            + " with 2 keys, made at 1970-01-01T00:00:06Z");
+            assertThat(keys).isEmpty();
+        }
+    }
+
+    @Test
+    void aVerificationFailsWithoutAnIntactBackupThatHasKeys() throws IOException {
+        Path empty = Files.createDirectory(directory.resolve("empty"));
+        assertThat(verify(empty)).isEqualTo(3);
+        assertThat(verify(empty.resolve("missing.backup"))).isEqualTo(3);
+        assertThat(verify(Files.write(empty.resolve("ashlar-4.backup"), Samples.backup())))
+                .isEqualTo(3);
+
+        Path newest = directory.resolve("ashlar-2.backup");
+        byte[] bytes = Files.readAllBytes(newest);
+        Files.write(newest, Arrays.copyOf(bytes, bytes.length - 1));
+        assertThat(verify(directory)).isEqualTo(3);
+    }
+
+    private int verify(Path path) {
+        return JobCommand.run(new String[] {"restore", path.toString(), "--verify"}, settings);
     }
 
     private int run(Path path) {

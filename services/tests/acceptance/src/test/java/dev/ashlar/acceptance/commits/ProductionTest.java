@@ -3,6 +3,7 @@ package dev.ashlar.acceptance.commits;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import org.junit.jupiter.api.BeforeEach;
@@ -153,13 +154,112 @@ class ProductionTest {
     void aStopWinsOverReplicasAndOtherComponents() throws Exception {
         user.replace(LIST, "count: 3", "count: 5");
 
-        Rendering cluster = with(List.of("production/archiver", "production/stop", "production/restore"));
+        Rendering cluster = with(List.of("production/archiver", "production/stop"));
 
         assertThat(workloads(cluster))
                 .map(workload -> workload.at("/spec/replicas").asText())
                 .containsExactly("0", "0");
         assertThat(variables(cluster.only("StatefulSet/coordinator"))).containsEntry("ASHLAR_EXPECT", "5");
         assertThat(cluster.only(STORES).findValue("schedulingGates").toString()).contains("ashlar.dev/stopped");
+    }
+
+    @Test
+    void theRestoreJobOfAStoppedClusterOnlyVerifiesAndHasTheUsersPatches() throws Exception {
+        user.append(FOLDER + "/settings.yaml", """
+                ---
+                apiVersion: batch/v1
+                kind: Job
+                metadata: {name: restore}
+                spec:
+                  template:
+                    spec:
+                      containers: [{name: proxy, image: proxy}]
+                      volumes: [{name: backup, persistentVolumeClaim: {claimName: recovered}}]
+                """);
+        List<String> components = List.of("production/stop", "production/s3", "production/restore");
+
+        for (Rendering cluster : List.of(with(components), with(components.reversed()))) {
+            JsonNode job = cluster.only("Job/restore");
+            assertThat(job.findValue("containers").at("/0/args"))
+                    .map(JsonNode::asText)
+                    .containsExactly("restore", "/backup", "--verify");
+            assertThat(job.toString()).contains("recovered", "ashlar-s3").doesNotContain("ashlar.dev/");
+            assertThat(cluster.only(STORES).at("/spec/replicas").asText()).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void claimsAreNamedOnlyAfterANewJobHasVerifiedTheBackupThatIsThenPinned() throws Exception {
+        String verified = "restore: verified /backup/ashlar-7.backup with 12 keys, made at 2027-01-31T02:30:00Z";
+        String before = user.git("rev-parse", "HEAD^{tree}");
+        assertThat(user.refused(verifyBackup("", "Complete", verified))).contains("TO=stopped comes first");
+        user.run(SELECT + "bin/rollout switch stopped");
+
+        List<String> refusals = List.of(
+                user.run("! { " + verifyBackup("job.batch/restore", "Complete", verified) + "; }"),
+                user.run("! { " + verifyBackup("", "Failed", "restore: refused: no backup with keys") + "; }"),
+                user.run("! { " + verifyBackup("", "Complete", "restore: this cluster was restored already") + "; }"));
+        String done = user.run(verifyBackup("", "Complete", verified));
+
+        assertThat(refusals).allMatch(said -> said.contains("delete no claim") && !said.contains("delete pvc"));
+        assertThat(done).contains(verified, "kubectl -n kv delete pvc data-coordinator-0 data-store-4\n");
+        user.run(SELECT + "bin/rollout switch recovery");
+        assertThat(user.render(FOLDER).only("Job/restore").findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("restore", "/backup/ashlar-7.backup");
+        user.run(SELECT + "bin/rollout switch automatic");
+        assertThat(user.git("rev-parse", "origin/main^{tree}")).isEqualTo(before);
+    }
+
+    /** The command, with a kubectl that lists these Jobs, and shows this condition and log of the Job restore. */
+    private String verifyBackup(String jobs, String condition, String line) throws Exception {
+        Path kubectl = Files.writeString(user.folder().resolveSibling("kubectl"), """
+                case "$*" in
+                  *applications*) exit 1 ;;
+                  *'jobs -o name') echo %s ;;
+                  *conditions*) echo %s ;;
+                  *' logs '*) echo %s ;;
+                  *'pvc -o name') printf 'pvc/%%s\\n' backup data-coordinator-0 data-store-4 recovered ;;
+                esac
+                """.formatted(jobs, condition, line));
+        return SELECT + "WAIT=1 KUBECTL='bash " + kubectl + "' bin/rollout verify-backup";
+    }
+
+    /** Regression: a label on all objects made the runbook delete the backups with the data. */
+    @Test
+    void noPageOrMessageDeletesClaimsByASelector() throws Exception {
+        String found = Programs.run(
+                        Programs.ROOT,
+                        Map.of(),
+                        "grep",
+                        "-rnE",
+                        "delete (pvc|persistentvolumeclaims?) .*(-l |--selector|--all)",
+                        "--exclude=CHANGELOG.md",
+                        "--exclude=upgrade.md",
+                        "bin",
+                        "docs",
+                        "gitops")
+                .text();
+
+        assertThat(found).isEmpty();
+    }
+
+    /** Regression: a parent Application pruned the namespace, with data and backups. */
+    @Test
+    void theNamespaceAndTheBackupsAreNeverPruned() throws Exception {
+        assertThat(List.of(
+                        user.render(FOLDER + "/bootstrap").only("Namespace"),
+                        user.render(FOLDER).only("PersistentVolumeClaim/backup")))
+                .allSatisfy(object -> assertThat(object.toString())
+                        .contains("Prune=false,Delete=false", "fluxcd.io/prune\":\"disabled"));
+    }
+
+    @Test
+    void makeOverlayWarnsWhileBackupsStayInTheCluster() throws Exception {
+        user.git("checkout", "-q", "-b", "unedited", "v1");
+
+        assertThat(user.run("gitops/production/make-overlay a r tls")).contains("warning: backups stay");
+        assertThat(user.run("gitops/production/make-overlay b r tls s3")).doesNotContain("warning");
     }
 
     /** Regression: Argo CD pruned the ConfigMap that the old pods needed. */

@@ -41,7 +41,8 @@ class RecoverTest {
 
     /** A kubectl for which the Job has a condition and a last line of its log. */
     private String withJob(String condition, String line) throws IOException {
-        return withKubectl("*conditions*) echo %s ;; *' logs '*) echo %s ;;".formatted(condition, line));
+        return withKubectl("*conditions*) echo %s ;; *' logs '*) echo %s ;;".formatted(condition, line)
+                + " *'pvc -o name') printf 'pvc/%s\\n' backup data-coordinator-0 data-store-0 ;;");
     }
 
     /** A kubectl that succeeds in silence, except in these cases of its arguments. */
@@ -92,7 +93,8 @@ class RecoverTest {
         assertThat(failed)
                 .contains("committed already", "in a gap", "delete nothing")
                 .doesNotContain("delete pvc");
-        assertThat(done).contains("the backup is verified", "kubectl -n ashlar delete pvc");
+        assertThat(done)
+                .contains("the backup is verified", "kubectl -n ashlar delete pvc data-coordinator-0 data-store-0\n");
     }
 
     @ParameterizedTest

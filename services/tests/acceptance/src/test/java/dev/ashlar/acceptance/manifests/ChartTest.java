@@ -133,6 +133,16 @@ class ChartTest {
     }
 
     @Test
+    void theRestoreOfAStoppedClusterOnlyVerifies() throws Exception {
+        Rendering stopped = helm("{stopped: true, backup: {enabled: true}, restore: {enabled: true, file: a.backup}}");
+
+        assertThat(stopped.only("Job").at("/metadata/name").asText()).isEqualTo("verify-backup");
+        assertThat(stopped.only("Job").findValue("args"))
+                .map(JsonNode::asText)
+                .containsExactly("restore", "/backup/a.backup", "--verify");
+    }
+
+    @Test
     void jobsCanDifferInTheirResources() throws Exception {
         String values = "{backup: {enabled: true, resources: {limits: {memory: 1Gi}}}, restore: {enabled: true, OWN}}";
 
