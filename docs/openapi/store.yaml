@@ -689,8 +689,12 @@ paths:
     post:
       operationId: lock
       summary: "Acquire a lock, or renew it"
+      description: "With this lock's Ashlar-Fencing, the request only renews the hold\
+        \ with that token."
       tags:
       - locks
+      parameters:
+      - $ref: "#/components/parameters/fencing"
       requestBody:
         required: true
         content:
@@ -717,6 +721,8 @@ paths:
           $ref: "#/components/responses/notAllowed"
         "409":
           $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
         "413":
           $ref: "#/components/responses/tooLarge"
         "414":
@@ -743,6 +749,7 @@ paths:
         in: query
         schema:
           $ref: "#/components/schemas/Owner"
+      - $ref: "#/components/parameters/fencing"
       requestBody:
         required: false
         content:
@@ -772,6 +779,8 @@ paths:
           $ref: "#/components/responses/notAllowed"
         "409":
           $ref: "#/components/responses/conflict"
+        "412":
+          $ref: "#/components/responses/precondition"
         "413":
           $ref: "#/components/responses/tooLarge"
         "414":

@@ -342,7 +342,10 @@ paths:
     post:
       operationId: lock
       summary: 'Acquire a lock, or renew it'
+      description: With this lock's Ashlar-Fencing, the request only renews the hold with that token.
       tags: [locks]
+      parameters:
+        - $ref: '#/components/parameters/fencing'
       requestBody:
         required: true
         content:
@@ -359,6 +362,7 @@ paths:
         '403': {$ref: '#/components/responses/forbidden'}
         '405': {$ref: '#/components/responses/notAllowed'}
         '409': {$ref: '#/components/responses/conflict'}
+        '412': {$ref: '#/components/responses/precondition'}
         '413': {$ref: '#/components/responses/tooLarge'}
         '414': {$ref: '#/components/responses/keyTooLong'}
         '415': {$ref: '#/components/responses/unsupported'}
@@ -373,6 +377,7 @@ paths:
       tags: [locks]
       parameters:
         - {name: owner, in: query, schema: {$ref: '#/components/schemas/Owner'}}
+        - $ref: '#/components/parameters/fencing'
       requestBody:
         required: false
         content:
@@ -387,6 +392,7 @@ paths:
         '404': {$ref: '#/components/responses/notFound'}
         '405': {$ref: '#/components/responses/notAllowed'}
         '409': {$ref: '#/components/responses/conflict'}
+        '412': {$ref: '#/components/responses/precondition'}
         '413': {$ref: '#/components/responses/tooLarge'}
         '414': {$ref: '#/components/responses/keyTooLong'}
         '415': {$ref: '#/components/responses/unsupported'}

@@ -176,7 +176,7 @@ public final class AshlarClient implements AutoCloseable {
      * outcome that is unknown may leave it held until its time runs out.
      */
     public Optional<HeldLock> lock(String name, Duration ttl, Duration wait) {
-        return lock(name, UUID.randomUUID().toString(), ttl, wait);
+        return locks.acquire(name, UUID.randomUUID().toString(), false, ttl, wait);
     }
 
     /**
@@ -184,7 +184,7 @@ public final class AshlarClient implements AutoCloseable {
      * caller.
      */
     public Optional<HeldLock> lock(String name, String owner, Duration ttl, Duration wait) {
-        return locks.acquire(name, owner, ttl, wait);
+        return locks.acquire(name, owner, true, ttl, wait);
     }
 
     /** Who holds a lock now, linearizable; empty when nobody does. */

@@ -16,13 +16,28 @@ public final class HeldLock implements AutoCloseable {
     private final Fence fence;
     private final LockRequests requests;
     private final Renewal renewal;
+    private final boolean isOwnerShared;
+    private volatile boolean ended;
 
-    HeldLock(Locks locks, Fence fence, LockRequests requests, Duration ttl, long sentNanos) {
+    HeldLock(Locks locks, Fence fence, LockRequests requests, boolean isOwnerShared, Duration ttl, long sentNanos) {
         this.locks = locks;
         this.fence = fence;
         this.requests = requests;
-        this.renewal = new Renewal(
-                "lock-" + fence.lock(), ttl, sentNanos, limit -> locks.renew(requests, fence.token(), limit));
+        this.isOwnerShared = isOwnerShared;
+        this.renewal = new Renewal("lock-" + fence.lock(), ttl, sentNanos, this::renew);
+    }
+
+    private boolean renew(Duration attemptLimit) {
+        if (isStale() || !locks.renew(requests, fence, attemptLimit)) {
+            ended = true;
+            return false;
+        }
+        return true;
+    }
+
+    /** Whether a request could touch the owner's next hold at a store of 0.5.0, which ignores the fence. */
+    private boolean isStale() {
+        return ended || (isOwnerShared && left().compareTo(Duration.ZERO) <= 0);
     }
 
     public String name() {
@@ -70,7 +85,9 @@ public final class HeldLock implements AutoCloseable {
     /** Lets it go. False when it was not held any more, or when that cannot be told. */
     public boolean release() {
         renewal.stop();
-        return locks.release(requests, renewal);
+        boolean released = !isStale() && locks.release(requests, fence, renewal);
+        ended = true;
+        return released;
     }
 
     /** Releases it; when nobody can be asked, its time ends it, and what was done while it was held is done. */

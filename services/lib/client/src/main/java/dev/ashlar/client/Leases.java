@@ -60,7 +60,7 @@ public final class Leases {
 
     /** Ends a lease and deletes its keys. False when the lease had certainly ended before this call. */
     public boolean revoke(String id) {
-        Answer response = sender.send(new Call("DELETE", path(id), Map.of(), Optional.empty()), ANY_KEY);
+        Answer response = sender.cleanUp(new Call("DELETE", path(id), Map.of(), Optional.empty()), ANY_KEY);
         return found(response).isPresent() || response.perhapsDone();
     }
 

@@ -1,6 +1,8 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -19,12 +21,14 @@ import dev.ashlar.client.http.Problem;
  * <ol>
  *   <li>A response does not say when during the wait the TTL began. So a lock whose request took more than a third of
  *       the TTL is renewed before the caller gets it.
- *   <li>A renewal that comes back with another token was too late: the lock had run out, and another may have held it.
- *       What it acquired is released.
+ *   <li>Renewals and releases carry the fence, so they cannot touch a later hold of the same owner.
+ *   <li>A store of 0.5.0 ignores that fence, and a late renewal acquires the lock under another token. Such a hold is
+ *       released.
  * </ol>
  */
 final class Locks {
     private static final int NOT_FOUND = 404;
+    private static final int FENCED = 412;
 
     private final Sender sender;
     private final Duration timeout;
@@ -34,7 +38,8 @@ final class Locks {
         this.timeout = timeout;
     }
 
-    Optional<HeldLock> acquire(String name, String owner, Duration ttl, Duration wait) {
+    /** @param isShared whether other acquisitions may use the same owner */
+    Optional<HeldLock> acquire(String name, String owner, boolean isShared, Duration ttl, Duration wait) {
         LockRequests requests = new LockRequests(name, owner, ttl.toMillis() + "ms");
         AtomicLong sentNanos = new AtomicLong();
         Answer response = requests.await(wait, timeout, call -> {
@@ -47,7 +52,8 @@ final class Locks {
             return renewAfterWait(requests, ttl);
         });
         return decided(response).ok()
-                ? Optional.of(new HeldLock(this, new Fence(name, token(response)), requests, ttl, sentNanos.get()))
+                ? Optional.of(
+                        new HeldLock(this, new Fence(name, token(response)), requests, isShared, ttl, sentNanos.get()))
                 : Optional.empty();
     }
 
@@ -78,26 +84,42 @@ final class Locks {
                 Duration.ofMillis(holder.path("expires_in_ms").asLong())));
     }
 
-    boolean renew(LockRequests requests, long token, Duration attemptLimit) {
-        Answer response = decided(sender.send(requests.renew(), requests.name(), attemptLimit));
-        if (!response.ok() || token(response) == token) {
-            return response.ok();
+    boolean renew(LockRequests requests, Fence fence, Duration attemptLimit) {
+        Answer response = sender.send(fenced(requests.renew(), fence), requests.name(), attemptLimit);
+        if (response.status() == FENCED || !decided(response).ok()) {
+            return false;
         }
-        try {
-            sender.send(requests.release(), requests.name(), attemptLimit);
-        } catch (AshlarException leftToItsTtl) {
-            // The caller must learn of the loss in any case.
+        if (token(response) == fence.token()) {
+            return true;
+        }
+        JsonValue held = JsonValue.of(response);
+        boolean existed = held.has("acquired") && !held.path("acquired").asBoolean();
+        if (!existed) {
+            try {
+                Fence unwanted = new Fence(fence.lock(), token(response));
+                sender.send(fenced(requests.release(), unwanted), requests.name(), attemptLimit);
+            } catch (AshlarException leftToItsTtl) {
+                // The caller must learn of the loss in any case.
+            }
         }
         return false;
     }
 
-    boolean release(LockRequests requests, Renewal renewal) {
-        Answer response = sender.send(requests.release(), requests.name());
-        if (response.status() != NOT_FOUND && decided(response).ok()) {
+    boolean release(LockRequests requests, Fence fence, Renewal renewal) {
+        Answer response = sender.cleanUp(fenced(requests.release(), fence), requests.name());
+        if (response.status() != NOT_FOUND
+                && response.status() != FENCED
+                && decided(response).ok()) {
             return true;
         }
         // If the TTL has not ended, the attempt without a response has released the lock.
         return response.perhapsDone() && renewal.left().compareTo(Duration.ZERO) > 0;
+    }
+
+    private static Call fenced(Call call, Fence fence) {
+        Map<String, String> headers = new HashMap<>(call.headers());
+        headers.put("Ashlar-Fencing", fence.header());
+        return new Call(call.method(), call.path(), headers, call.body());
     }
 
     /** Throws unless the response is a success, or says that another owner holds the lock. */

@@ -71,11 +71,16 @@ final class Renewal {
     void stop() {
         stopped = true;
         over.countDown();
+        boolean interrupted = Thread.interrupted();
         try {
             if (renewer != null) {
                 renewer.join(IN_FLIGHT_WAIT_MS);
+                renewer.interrupt();
             }
-        } catch (InterruptedException interrupted) {
+        } catch (InterruptedException hurried) {
+            interrupted = true;
+        }
+        if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }

@@ -26,6 +26,9 @@ final class Sender implements AutoCloseable {
     /** Reads in flight up to which all go to the leader, which needs no round trip to serve them. */
     static final int LEADER_READS_MAX = 8;
 
+    /** Covers the election of a shard's leader, and fits the grace period of a pod. */
+    static final Duration CLEANUP_LIMIT = Duration.ofSeconds(5);
+
     private final AtomicInteger reads = new AtomicInteger();
     private final Connection connection;
     private final ApiClient api;
@@ -47,10 +50,36 @@ final class Sender implements AutoCloseable {
 
     /** The same for an urgent call: see {@link Route#attemptLimit}. */
     Answer send(Call call, String key, Duration attemptLimit) {
-        return send(call, new Urgent(route(key), Optional.of(attemptLimit)), false);
+        return send(call, new Urgent(route(key), Optional.of(attemptLimit), Optional.empty()), false);
     }
 
-    private record Urgent(Route route, Optional<Duration> attemptLimit) implements Route {
+    /**
+     * Sends a call that frees a lock, a lease or a key. A shutdown interrupts the threads that hold these, so an interrupt
+     * only shortens the call to {@link #CLEANUP_LIMIT}. The thread stays interrupted.
+     */
+    Answer cleanUp(Call call, String key) {
+        boolean attempted = !Thread.currentThread().isInterrupted();
+        if (attempted) {
+            try {
+                return send(call, key);
+            } catch (AshlarException failed) {
+                if (!Thread.currentThread().isInterrupted()) {
+                    throw failed;
+                }
+            }
+        }
+        boolean interrupted = Thread.interrupted();
+        try {
+            Answer last = send(call, new Urgent(route(key), Optional.empty(), Optional.of(CLEANUP_LIMIT)), false);
+            return new Answer(last.from(), last.status(), last.headers(), last.body(), attempted || last.perhapsDone());
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private record Urgent(Route route, Optional<Duration> attemptLimit, Optional<Duration> timeLimit) implements Route {
         @Override
         public List<URI> round() {
             return route.round();

@@ -7,11 +7,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import dev.ashlar.client.error.UnknownOutcomeException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 @Timeout(60)
 @Tag("slow")
@@ -98,6 +101,72 @@ class HeldLockTest {
 
         lost.await();
         assertThat(lock.left()).isLessThan(Duration.ofMillis(1));
+    }
+
+    @Test
+    void anInterruptedThreadReleasesItsLockAndItsLease() {
+        store.answers(200, HELD)
+                .answers(201, "{\"id\":\"ff\",\"ttl_ms\":3600000}")
+                .answers(204, "");
+
+        try (var _ = client.lock("l", LONG, Duration.ZERO).orElseThrow().keep(() -> {});
+                var _ = client.leases().grant(LONG).keep(() -> {})) {
+            Thread.currentThread().interrupt();
+        }
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(store.asked)
+                .extracting(ScriptedStore.Asked::method)
+                .containsExactly("POST", "POST", "DELETE", "DELETE");
+    }
+
+    @Test
+    void renewalsAndReleasesCarryTheFence() {
+        store.answers(200, HELD).answers(200, HELD).refuses(412, "fenced");
+        HeldLock lock = client.lock("l", "pod-1", LONG, Duration.ZERO).orElseThrow();
+
+        assertThat(lock.renew()).isTrue();
+        assertThat(lock.release()).isFalse();
+
+        assertThat(store.asked)
+                .extracting(asked -> asked.header("Ashlar-fencing"))
+                .containsExactly("", "l=7", "l=7");
+    }
+
+    @Test
+    void theExpiredHandleOfANamedOwnerSendsNothing() {
+        store.answers(200, HELD);
+        other.answers(200, HELD);
+        HeldLock lock = client.lock("l", "pod-1", TTL, Duration.ZERO).orElseThrow();
+        await().until(() -> lock.left().isNegative());
+        store.asked.clear();
+
+        assertThat(lock.release()).isFalse();
+        assertThat(lock.renew()).isFalse();
+
+        assertThat(store.asked).isEmpty();
+    }
+
+    @Test
+    void aLockIsReleasedOnlyOnce() {
+        store.answers(200, HELD).answers(204, "");
+
+        try (HeldLock lock = client.lock("l", "pod-1", LONG, Duration.ZERO).orElseThrow()) {
+            assertThat(lock.release()).isTrue();
+        }
+
+        assertThat(store.asked).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, DELETE", "false, POST"})
+    void aLateRenewalAtAnOlderStoreReleasesOnlyAHoldThatItBegan(boolean acquired, String lastMethod) {
+        store.answers(200, HELD).answers(200, "{\"fencing_token\":9,\"acquired\":" + acquired + "}");
+        HeldLock lock = client.lock("l", "pod-1", LONG, Duration.ZERO).orElseThrow();
+
+        assertThat(lock.renew()).isFalse();
+
+        assertThat(store.asked.getLast().method()).isEqualTo(lastMethod);
     }
 
     /** The first store grants the lock after a whole TTL, and leaves later requests to the other. */

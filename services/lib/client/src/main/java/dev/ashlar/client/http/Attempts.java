@@ -65,8 +65,11 @@ final class Attempts {
         this.closed = closed;
         this.call = call;
         this.route = route;
-        this.deadlineNanos = System.nanoTime() + connection.timeout().toNanos();
-        this.lastTryMs = Math.min(LAST_TRY_MS, connection.timeout().toMillis() / 4);
+        Duration timeout = route.timeLimit()
+                .filter(limit -> limit.compareTo(connection.timeout()) < 0)
+                .orElse(connection.timeout());
+        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.lastTryMs = Math.min(LAST_TRY_MS, timeout.toMillis() / 4);
     }
 
     Answer run() throws InterruptedException {

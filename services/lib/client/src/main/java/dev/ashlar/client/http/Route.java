@@ -18,6 +18,11 @@ public interface Route {
         return Optional.empty();
     }
 
+    /** A limit for the whole call, which applies if it is shorter than the connection's timeout. */
+    default Optional<Duration> timeLimit() {
+        return Optional.empty();
+    }
+
     /** There was no connection, it broke, or no response came in time. */
     default void failed(URI endpoint) {}
 

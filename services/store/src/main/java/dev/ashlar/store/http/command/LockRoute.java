@@ -22,6 +22,7 @@ import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.http.LeaderReads;
+import dev.ashlar.store.kv.command.FencingToken;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.command.LockHolder;
@@ -37,6 +38,8 @@ import dev.ashlar.store.watch.Listener;
  *   <li>Who waits tries again when the lock is released or its time must have run out, until it is acquired or the wait
  *       is over. Waiting is at the store that was asked, so it outlives changes of leaders. The first to come is not
  *       always the first served.
+ *   <li>A renewal or release with this lock's {@code Ashlar-Fencing} applies only to the hold with that token. The fence of
+ *       another lock is ignored, because a holder may send it with all its requests.
  *   <li>Who holds it is read from the leader's state and writes nothing.
  *   <li>A client that goes away while it waits asks no more. What was acquired for it just then is left to its ttl: the
  *       same owner may have come back, and hold the lock by now under the same token.
@@ -100,8 +103,10 @@ public class LockRoute {
             reads.read(request, name, shard, holder, NOBODY);
             return;
         }
+        Optional<FencingToken> fence =
+                RouteSupport.fence(request).filter(given -> given.lock().equals(name));
         if (query.has("owner")) {
-            release(request, shard, new KvCommand.Unlock(name, query.text("owner")));
+            release(request, shard, new KvCommand.Unlock(name, query.text("owner")), fence);
             return;
         }
         bodies.read(
@@ -110,21 +115,23 @@ public class LockRoute {
                 body -> calls.guarded(request, () -> {
                     if (acquire) {
                         LockJson.Wanted wanted = LockJson.acquire(name, body);
-                        new Acquiring(request, shard, wanted).attempt();
+                        new Acquiring(request, shard, wanted, fence).attempt();
                     } else {
-                        release(request, shard, LockJson.release(name, body));
+                        release(request, shard, LockJson.release(name, body), fence);
                     }
                 }),
                 refused -> calls.fail(request, refused));
     }
 
-    private void release(HttpServerRequest request, int shard, KvCommand.Unlock unlock) {
-        commands.submit(shard, CommandCall.of(unlock), outcome -> {
+    private void release(HttpServerRequest request, int shard, KvCommand.Unlock unlock, Optional<FencingToken> fence) {
+        commands.submit(shard, new CommandCall(unlock, Optional.empty(), fence), outcome -> {
             switch (outcome) {
                 case Outcome.Applied(KvResult.Deleted deleted) -> calls.empty(request, 204, shard, deleted.revision());
                 case Outcome.Applied(KvResult.NotFound notFound) ->
                     calls.fail(request, shard, new ApiException(ErrorCode.NOT_FOUND, NOBODY));
                 case Outcome.Applied(KvResult.LockRefused refused) -> locked(request, shard, refused);
+                case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
+                    calls.fail(request, shard, new ApiException(code, detail));
                 case Outcome.Applied(KvResult other) -> throw new IllegalStateException("a release became " + other);
                 case Outcome.Failed(ApiException problem) -> calls.fail(request, shard, problem);
             }
@@ -148,6 +155,7 @@ public class LockRoute {
         private final HttpServerRequest request;
         private final int shard;
         private final KvCommand.Lock lock;
+        private final Optional<FencingToken> fence;
         private final long endNanos;
         private final Context context = vertx.getOrCreateContext();
         private Optional<Listener> listener = Optional.empty();
@@ -160,10 +168,11 @@ public class LockRoute {
         private boolean again;
         private boolean over;
 
-        Acquiring(HttpServerRequest request, int shard, LockJson.Wanted wanted) {
+        Acquiring(HttpServerRequest request, int shard, LockJson.Wanted wanted, Optional<FencingToken> fence) {
             this.request = request;
             this.shard = shard;
             this.lock = wanted.lock();
+            this.fence = fence;
             this.endNanos = System.nanoTime() + wanted.waitMs() * 1_000_000;
             request.response().closeHandler(gone -> over());
         }
@@ -184,7 +193,7 @@ public class LockRoute {
             }
             asking = true;
             again = false;
-            commands.submit(shard, CommandCall.of(lock), () -> over, outcome -> {
+            commands.submit(shard, new CommandCall(lock, Optional.empty(), fence), () -> over, outcome -> {
                 asking = false;
                 took(outcome);
             });
@@ -201,6 +210,8 @@ public class LockRoute {
                         later(refused.leftMs() + AFTER_EXPIRY_MS);
                     }
                 }
+                case Outcome.Applied(KvResult.Rejected(ErrorCode code, String detail)) ->
+                    finish(() -> calls.fail(request, shard, new ApiException(code, detail)));
                 case Outcome.Applied(KvResult other) ->
                     finish(() ->
                             calls.fail(request, shard, new ApiException(ErrorCode.INTERNAL, "a lock became " + other)));

@@ -134,6 +134,8 @@ final class ApiRows {
             step("DELETE", "/v1/locks/T/l", "{\"owner\":\"b\"}", "409 locked", ""),
             step("DELETE", "/v1/locks/T/l", "{\"owner\":\"a\"}", "204", ""),
             step("PUT", "/v1/kv/T/f", "x", "412 fenced", "", "Ashlar-Fencing", "T/l=$token"),
+            step("POST", "/v1/locks/T/l", "{\"owner\":\"a\"}", "412 fenced", "", "Ashlar-Fencing", "T/l=$token"),
+            step("DELETE", "/v1/locks/T/l", "{\"owner\":\"a\"}", "412 fenced", "", "Ashlar-Fencing", "T/l=$token"),
             step("DELETE", "/v1/locks/T/l", "{\"owner\":\"a\"}", "404 not_found", ""),
             step("GET", "/v1/locks/T/l", "", "404 not_found", ""),
             // The cluster
