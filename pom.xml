@@ -31,6 +31,12 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
 
     <quarkus.version>3.33.2</quarkus.version>
+    <!--
+      Security fixes ahead of Quarkus' BOM; delete these with the next update of Quarkus. Netty 4.1.136 and later change
+      methods that Quarkus 3.33.2 substitutes in native images.
+    -->
+    <netty.version>4.1.135.Final</netty.version>
+    <jackson.version>2.21.8</jackson.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <microraft.version>0.9</microraft.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -55,6 +61,20 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <dependency>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>

@@ -77,7 +77,10 @@ class VertxInternalsTest {
         assertThat(used)
                 .as("internal classes of Vert.x in use; add a test here for each new one")
                 .containsExactlyInAnyOrder(
-                        ConnectionBase.class.getName(), VertxHandler.class.getName(), ContextInternal.class.getName());
+                        ConnectionBase.class.getName(),
+                        VertxHandler.class.getName(),
+                        ContextInternal.class.getName(),
+                        "io.vertx.core.http.impl.Http1xOrH2CHandler"); // ObservabilityTest
     }
 
     @Test

@@ -38,6 +38,7 @@ import dev.ashlar.common.memory.ConnectionHeap;
  *   <li>The head of an HTTP request must be whole within ten seconds of its first byte: a client that sends it a byte
  *       at a time is closed.
  *   <li>A body must go on: one that is read but brings next to nothing in half a minute is closed.
+ *   <li>The management port speaks {@link Http1Only}.
  * </ol>
  *
  * <p>It also gives {@link TlsBuffers} to these connections, and to those that the process opens.
@@ -218,6 +219,7 @@ public final class ConnectionGuard extends ChannelInitializerExtension {
                         context.pipeline()
                                 .addAfter(context.pipeline().context(tls).name(), null, new FirstPlaintext());
                     }
+                    Http1Only.install(context.pipeline());
                     hasRead = true;
                     beforeFirstRead.accept(context, () -> heads.headSinceNanos = 0);
                 }

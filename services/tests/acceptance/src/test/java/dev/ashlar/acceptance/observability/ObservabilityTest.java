@@ -2,6 +2,7 @@ package dev.ashlar.acceptance.observability;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,6 +31,7 @@ import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.etcd.Secrets;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 /** What an operator can find out about a cluster with tokens and both APIs. */
 @Tag("faults")
@@ -93,6 +95,29 @@ class ObservabilityTest {
         awaitMetric(store, puts, putsBefore + 2);
         awaitMetric(store, timed, timedBefore + 2);
         awaitMetric(store, refused, refusedBefore + 1);
+    }
+
+    @Test
+    void theManagementPortsSpeakNoHttp2() throws Exception {
+        for (ServerProcess process : List.of(store, coordinator)) {
+            URI live = URI.create("http://127.0.0.1:" + process.ports().management() + "/q/health/live");
+            HttpRequest upgrade = HttpRequest.newBuilder(live)
+                    .version(HttpClient.Version.HTTP_2)
+                    .build();
+
+            HttpResponse<Void> response = http.send(upgrade, HttpResponse.BodyHandlers.discarding());
+
+            assertThat(response.statusCode()).isEqualTo(200);
+            assertThat(response.version()).isEqualTo(HttpClient.Version.HTTP_1_1);
+            try (Socket socket = new Socket(live.getHost(), live.getPort())) {
+                socket.setSoTimeout(60_000);
+                socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+                assertThatCode(socket.getInputStream()::readAllBytes)
+                        .as("%s closes the connection", process.name())
+                        .doesNotThrowAnyException();
+            }
+        }
     }
 
     @Test
