@@ -68,6 +68,23 @@ def client_process(command: Sequence[str]) -> Iterator["subprocess.Popen[str]"]:
             process.kill()
 
 
+def can_drop_packets() -> bool:
+    return os.geteuid() == 0 and all(map(shutil.which, ["nft", "ss"]))
+
+
+@contextlib.contextmanager
+def dropping_packets(ports: Sequence[int]) -> Iterator[None]:
+    """Silently drops the loopback's TCP packets to and from these ports."""
+    table, listed = f"inet ashlar_driver_{os.getpid()}", ", ".join(map(str, ports))
+    rules = "; ".join(f"iif lo tcp {side} {{ {listed} }} drop" for side in ("dport", "sport"))
+    chain = f"chain lost {{ type filter hook input priority 0; {rules}; }}"
+    subprocess.run(["nft", f"table {table} {{ {chain}; }}"], check=True)
+    try:
+        yield
+    finally:
+        subprocess.run(["nft", f"delete table {table}"], check=True)
+
+
 def fetch(url: str, method: str = "GET", body: bytes | None = None) -> str:
     request = urllib.request.Request(url, body, {"Content-Type": "application/json"} if body else {}, method=method)
     with WITHOUT_PROXY.open(request, timeout=10) as response:
@@ -134,6 +151,12 @@ class Cluster(ABC):
     def pids(self) -> list[int]:
         """All processes of the cluster."""
         return [self.pid(server) for server in self.servers]
+
+    def ports(self, server: int) -> list[int]:
+        """The TCP ports on which a server listens."""
+        pid = self.pid(server)
+        sockets = subprocess.check_output(["ss", "-Hltnp"], text=True).splitlines()
+        return [int(line.split()[3].rsplit(":", 1)[1]) for line in sockets if f"pid={pid}," in line]
 
     @abstractmethod
     def start(self) -> None:

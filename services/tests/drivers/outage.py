@@ -6,6 +6,7 @@ differs. Times are only reported.
 """
 
 import argparse
+import contextlib
 import json
 import os
 import shlex
@@ -26,6 +27,8 @@ import clusters
 from clusters import Ashlar, Etcd
 
 PARTS = ["quiet", "failover", "recovery"]
+# A lost node is a frozen process whose kernel is silent too.
+FAULTS = {"killed": signal.SIGKILL, "lost": signal.SIGSTOP, "frozen": signal.SIGSTOP, "stopped": signal.SIGTERM}
 TIMEOUT_S = 7200  # of a load, a backup or a restore
 
 Figures = Iterator[tuple[str, float]]
@@ -68,8 +71,11 @@ class Outage:
         yield "100 puts a second: p99, ms", seen["p99"]
 
     def failover(self) -> Figures:
-        for fault, sent in ("killed", signal.SIGKILL), ("frozen", signal.SIGSTOP), ("stopped", signal.SIGTERM):
-            rounds = [self.signal_leader(sent) for _ in range(self.options.rounds)]
+        for fault in FAULTS:
+            if fault == "lost" and not clusters.can_drop_packets():
+                print("SKIPPED: the loss of the leader's node needs root, nftables and iproute2.", file=sys.stderr)
+                continue
+            rounds = [self.fail_leader(fault) for _ in range(self.options.rounds)]
             print(fault, rounds, file=sys.stderr)
             yield f"leader {fault}: no write for, ms", statistics.median(each["pause"] for each in rounds)
             yield f"leader {fault}: failed writes", statistics.median(each["failed"] for each in rounds)
@@ -107,25 +113,26 @@ class Outage:
         if self.command_line:
             yield f"{phase}: peak of the command line, MiB", self.command_line.ru_maxrss / 1024
 
-    def signal_leader(self, sent: signal.Signals) -> Any:
+    def fail_leader(self, fault: str) -> Any:
         for _ in range(3):
-            if seen := self.signal_stable_leader(sent):
+            if seen := self.fail_stable_leader(fault):
                 return seen
         sys.exit("The leadership keeps moving, so no failover was measured.")
 
-    def signal_stable_leader(self, sent: signal.Signals) -> Any:
+    def fail_stable_leader(self, fault: str) -> Any:
         """None if the leadership moves before the signal, as it does when the preferred leader has returned."""
         leader = int(self.run("leader"))
-        pid = self.cluster.pid(leader)
+        pid, sent = self.cluster.pid(leader), FAULTS[fault]
 
-        def fault() -> None:
+        def strike() -> None:
             if int(self.run("leader")) != leader:
                 raise LeaderMoved
-            os.kill(pid, sent)
-            time.sleep(5)
+            with clusters.dropping_packets(self.cluster.ports(leader)) if fault == "lost" else contextlib.nullcontext():
+                os.kill(pid, sent)
+                time.sleep(5)
 
         try:
-            seen = self.probed(fault, without=leader)
+            seen = self.probed(strike, without=leader)
         except LeaderMoved:
             return None
         finally:
