@@ -104,7 +104,7 @@ public interface StoreConfig {
     @WithDefault("1500")
     long electionMs();
 
-    /** Whether a leader holds a short lease, so that followers replace it early when it refuses connections. */
+    /** Whether a leader holds a short lease, so that followers replace it early when it accepts no connections. */
     @WithDefault("true")
     boolean fastFailover();
 

@@ -26,6 +26,7 @@ final class DiskSpeed {
     private long slowSyncNanos;
     private boolean degraded;
     private long lastSyncNanos;
+    private long lastSyncTookNanos;
     private volatile long alarmUntilNanos;
 
     DiskSpeed(long nowNanos) {
@@ -35,6 +36,7 @@ final class DiskSpeed {
 
     void synced(long tookNanos, long nowNanos) {
         lastSyncNanos = nowNanos;
+        lastSyncTookNanos = tookNanos;
         if (tookNanos < SLOW_NANOS) {
             if (++fastSyncsInARow >= SYNCS) {
                 slowSyncs = 0;
@@ -52,6 +54,10 @@ final class DiskSpeed {
         if (degraded) {
             alarmUntilNanos = nowNanos + ALARM_NANOS;
         }
+    }
+
+    long lastSyncTookNanos() {
+        return lastSyncTookNanos;
     }
 
     boolean isDegraded() {

@@ -13,11 +13,13 @@ import dev.ashlar.raft.transport.PeerPromise;
 import dev.ashlar.raft.wire.Endpoint;
 
 /**
- * A follower's early election after a failed dial to its leader.
+ * A follower's early election when its leader is unreachable. A crashed process refuses the next dial. A lost machine
+ * refuses nothing, so the follower probes it when a heartbeat is late.
  *
- * <p>A failed dial proves nothing, since firewalls and proxies refuse connections to live processes too. Safety rests on
- * time alone (S2): the leader has stated that its {@link Lease} relies only on the short {@link VotePromise}, and that
- * promise has run out since the leader's last request. The follower then acts as after a whole election timeout.
+ * <p>A failed dial or probe proves nothing, since firewalls and proxies stop connections to live processes too. Safety
+ * rests on time alone (S2): the leader has stated that its {@link Lease} relies only on the short {@link VotePromise},
+ * and that promise has run out since the leader's last request. The follower then acts as after a whole election
+ * timeout.
  *
  * <p>Engine thread only, except for {@link #isLeaderSilent}.
  */
@@ -26,6 +28,7 @@ final class FastFailover {
 
     private final Engine engine;
     private final RaftReplica group;
+    private final GroupPort port;
     private final Timing timing;
     private final long promiseNanos;
 
@@ -33,10 +36,12 @@ final class FastFailover {
     private boolean leaderHasShortLease;
     private long skippedNanos;
     private int loggedTerm;
+    private boolean isProbeScheduled;
 
-    FastFailover(Engine engine, RaftReplica group, Timing timing, VotePromise promise) {
+    FastFailover(Engine engine, RaftReplica group, GroupPort port, Timing timing, VotePromise promise) {
         this.engine = engine;
         this.group = group;
+        this.port = port;
         this.timing = timing;
         this.promiseNanos = VotePromise.shortNanos(promise.nanos());
         this.heardNanos = engine.clockNanos();
@@ -47,7 +52,25 @@ final class FastFailover {
         if (request.getTerm() >= group.node().state().term()) {
             heardNanos = engine.now();
             leaderHasShortLease = ofLeader.shortLease();
+            scheduleProbe();
         }
+    }
+
+    /** Probes the leader's machine once, unless another request arrives in time. */
+    private void scheduleProbe() {
+        if (isProbeScheduled || !leaderHasShortLease) {
+            return;
+        }
+        isProbeScheduled = true;
+        long heard = heardNanos;
+        engine.schedule(Math.max(0, heard + timing.probeAfterNanos() - engine.now()), () -> {
+            isProbeScheduled = false;
+            if (heardNanos != heard) {
+                scheduleProbe();
+            } else if (!group.isStopped() && group.elections().followsLeader()) {
+                port.probeMachineOf(group.node().state().leader());
+            }
+        });
     }
 
     /** Whether a heartbeat is overdue by half a period. */
@@ -60,7 +83,7 @@ final class FastFailover {
         return skippedNanos;
     }
 
-    /** Called after each failed dial to a peer. */
+    /** Called after each failed dial to a peer, and each failed probe. */
     void unreachable(String nodeId) {
         RaftEndpoint leader = group.node().state().leader();
         if (!leaderHasShortLease

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -61,6 +62,9 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
 
     private final Map<Integer, Long> replicas = new ConcurrentHashMap<>();
     private final Map<Integer, RaftReplica> running = new ConcurrentHashMap<>();
+    /** Groups whose replica is stopping, and may still write to the log. Engine thread only. */
+    private final Set<Integer> ending = new HashSet<>();
+
     private final SharedLog log;
     private final Syncer syncer;
     private final ExecutorService applyThread = Executors.newSingleThreadExecutor(
@@ -159,6 +163,9 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
             throw new IllegalArgumentException(local + " is not a replica of this process, " + options.nodeId());
         }
         RaftReplica group = onEngine(() -> {
+            if (ending.contains(groupId)) {
+                throw new IOException("group " + groupId + ": the previous replica has not stopped yet");
+            }
             StoredGroup found = stored.get(groupId);
             if (found != null && !found.local().equals(local)) {
                 throw new IOException(
@@ -207,10 +214,12 @@ public final class MicroRaftHost implements RaftHost, PeerHandler {
                 done.complete(null);
                 return;
             }
+            ending.add(groupId);
             // Posted, not run at once: MicroRaft has written its last term by then, but completes its pending futures
             // only after this callback.
             factory.terminate(group)
                     .whenComplete((ok, error) -> engine.post(() -> {
+                        ending.remove(groupId);
                         if (forget) {
                             forget(groupId);
                             done.whenComplete((_, _) -> engine.post(group::discardSnapshots));

@@ -72,6 +72,21 @@ final class Timing {
         return electionMs / heartbeatMs * heartbeatMs * 1_000_000;
     }
 
+    /** Time without a commit after which a leader counts as stalled: three election timeouts. */
+    long stallNanos() {
+        return 3 * electionTimeoutNanos();
+    }
+
+    /** Silence of the leader after which a follower probes its machine: a heartbeat is late by a fifth of a period. */
+    long probeAfterNanos() {
+        return heartbeatNanos() * 6 / 5;
+    }
+
+    /** How long a machine may take to accept the connection of a probe. */
+    long probeTimeoutNanos() {
+        return electionTimeoutNanos() / 10;
+    }
+
     /** How long a leadership transfer waits for its target, while writes continue: several syncs of a slow disk. */
     long transferTimeoutNanos() {
         return electionMs * 1_000_000;

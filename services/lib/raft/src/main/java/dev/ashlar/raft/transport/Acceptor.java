@@ -176,6 +176,12 @@ final class Acceptor {
         return links.containsKey(nodeId);
     }
 
+    /** Bytes received on the peer's present frame connection; 0 without one. */
+    long bytesFrom(String nodeId) {
+        InboundLink link = links.get(nodeId);
+        return link == null ? 0 : link.receivedBytes();
+    }
+
     /** Number of open sockets, with or without a finished handshake. Any thread. */
     int open() {
         return open;

@@ -16,6 +16,7 @@ final class InboundLink implements FrameReader.Sink {
     private final Local local;
     private final FrameReader reader = new FrameReader(this);
     private long silentNanos;
+    private long receivedBytes;
     private boolean closed;
 
     InboundLink(Local local, NetSocket socket, Handshake.Hello hello) {
@@ -31,6 +32,7 @@ final class InboundLink implements FrameReader.Sink {
             return;
         }
         silentNanos = 0;
+        receivedBytes += part.length();
         local.counters().bytesReceived.add(part.length());
         try {
             reader.feed(part);
@@ -39,6 +41,10 @@ final class InboundLink implements FrameReader.Sink {
             LOG.warn("closing the connection from {}: {}", nodeId, e.getMessage());
             close();
         }
+    }
+
+    long receivedBytes() {
+        return receivedBytes;
     }
 
     @Override

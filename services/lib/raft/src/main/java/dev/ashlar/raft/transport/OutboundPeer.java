@@ -1,11 +1,14 @@
 package dev.ashlar.raft.transport;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -236,6 +239,12 @@ final class OutboundPeer {
 
     boolean isUp() {
         return state == State.UP;
+    }
+
+    /** The address to which the connection leads, without a lookup. The connection must be up. */
+    InetSocketAddress address() {
+        SocketAddress remote = socket.remoteAddress();
+        return new InetSocketAddress(InetAddress.ofLiteral(remote.hostAddress()), remote.port());
     }
 
     /** Minor protocol version of the process to which the newest connection was opened. */

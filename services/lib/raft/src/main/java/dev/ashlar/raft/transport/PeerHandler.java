@@ -24,8 +24,8 @@ public interface PeerHandler {
     void onReachable(String nodeId);
 
     /**
-     * Like {@link #onReachable}, after each failed dial to a peer that has no connection to this process either. A
-     * connection that the peer closes is always dialled again.
+     * Like {@link #onReachable}, after each failed dial to a peer that has no connection to this process either, and
+     * after each failed {@linkplain PeerTransport#probe probe}. A connection that the peer closes is always dialled again.
      */
     void onUnreachable(String nodeId);
 

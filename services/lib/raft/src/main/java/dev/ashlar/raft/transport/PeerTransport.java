@@ -31,6 +31,13 @@ public interface PeerTransport extends AutoCloseable {
     /** Sends the queued frames, in one write per peer. Called at the end of an engine turn. Never blocks. */
     void flush();
 
+    /**
+     * Checks whether the machine of a connected peer is lost, and then calls {@link PeerHandler#onUnreachable}. It is
+     * lost if it neither accepts a connection nor sends data within the timeout. Only for the thread that calls
+     * {@code flush}.
+     */
+    void probe(String nodeId, long timeoutNanos);
+
     /** Whether a connection to the peer is up, that is dialled and accepted. Any thread. */
     boolean isReachable(String nodeId);
 

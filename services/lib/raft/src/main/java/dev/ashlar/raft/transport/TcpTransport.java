@@ -3,8 +3,10 @@ package dev.ashlar.raft.transport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -48,6 +50,9 @@ public final class TcpTransport implements PeerTransport {
     private final StreamThreads threads;
     private final Map<String, OutboundPeer> peers = new ConcurrentHashMap<>();
     private final List<OutboundPeer> touched = new ArrayList<>();
+    /** Peers with a probe in flight, which serves all groups. */
+    private final Set<String> probed = new HashSet<>();
+
     private volatile boolean closed;
 
     private Acceptor acceptor;
@@ -231,6 +236,24 @@ public final class TcpTransport implements PeerTransport {
         if (back != null && hello.purpose() == Handshake.Purpose.FRAMES) {
             back.peerConnected(dialer);
         }
+    }
+
+    @Override
+    public void probe(String nodeId, long timeoutNanos) {
+        OutboundPeer peer = peers.get(nodeId);
+        if (peer == null || !peer.isUp() || !probed.add(nodeId)) {
+            return;
+        }
+        // On a congested link the probe may wait behind the peer's frames, so those count too.
+        long bytesBefore = acceptor.bytesFrom(nodeId);
+        MachineProbe probe = new MachineProbe(peer.address());
+        Runnable judge = () -> {
+            probed.remove(nodeId);
+            if (probe.findsMachineLost() && acceptor.bytesFrom(nodeId) == bytesBefore && !closed) {
+                local.handler().onUnreachable(nodeId);
+            }
+        };
+        var unused = eventLoop().schedule(judge, timeoutNanos, TimeUnit.NANOSECONDS);
     }
 
     @Override

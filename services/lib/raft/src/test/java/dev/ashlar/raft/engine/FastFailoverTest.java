@@ -33,6 +33,48 @@ class FastFailoverTest extends SimScenarioTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4, 5})
+    void writesResumeSoonAfterTheLossOfTheLeadersMachine(int voters) {
+        start(voters);
+        int term = term(a);
+        msUntilAWrite();
+
+        cluster.world.isolate(a.id, cluster.others(a));
+
+        assertThat(msUntilAWrite()).isBetween(440L, 700L);
+        assertThat(term(b)).isEqualTo(term + 1);
+    }
+
+    @Test
+    void pausesOfASecondCauseNoElection() {
+        start(3);
+        int term = term(a);
+
+        for (int pause = 0; pause < 20; pause++) {
+            msUntilAWrite();
+            a.pause();
+            cluster.world.runFor(SECOND);
+            a.resume();
+        }
+
+        assertWrites(1);
+        assertThat(term(b)).isEqualTo(term);
+    }
+
+    @Test
+    void packetLossCausesNoElection() {
+        start(3);
+        int term = term(a);
+        for (SimNode from : cluster.nodes()) {
+            cluster.others(from).forEach(to -> cluster.world.rule(from.id, to, new SimWorld.Rule(0.05, 0, false)));
+        }
+
+        cluster.world.runFor(1_800 * SECOND);
+
+        assertThat(term(b)).isEqualTo(term);
+    }
+
     @Test
     void waitingRequestsWakeOnceTheNewLeaderCanServeThem() {
         start(3);

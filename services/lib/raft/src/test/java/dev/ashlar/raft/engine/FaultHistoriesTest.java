@@ -31,24 +31,18 @@ class FaultHistoriesTest {
     private Path directory;
 
     @Test
-    void threeNodesSurviveKillsPausesAndPartitions() throws IOException {
-        for (long seed = 1; seed <= SEEDS; seed++) {
-            history(directory, seed, 3, 4, NOTHING);
-        }
+    void threeNodesSurviveKillsPausesAndPartitions() {
+        SimSeries.play(1, SEEDS, directory, (seed, place) -> history(place, seed, 3, 4, NOTHING));
     }
 
     @Test
-    void fiveNodesSurviveKillsPausesAndPartitions() throws IOException {
-        for (long seed = 1; seed <= SEEDS / 4; seed++) {
-            history(directory, 1_000 + seed, 5, 2, NOTHING);
-        }
+    void fiveNodesSurviveKillsPausesAndPartitions() {
+        SimSeries.play(1_001, SEEDS / 4, directory, (seed, place) -> history(place, seed, 5, 2, NOTHING));
     }
 
     @Test
-    void manyGroupsGetLeadersAgainAfterRepeatedKills() throws IOException {
-        for (long seed = 1; seed <= SEEDS / 4; seed++) {
-            history(directory, 2_000 + seed, 3, 24, NOTHING);
-        }
+    void manyGroupsGetLeadersAgainAfterRepeatedKills() {
+        SimSeries.play(2_001, SEEDS / 4, directory, (seed, place) -> history(place, seed, 3, 24, NOTHING));
     }
 
     /** Negative control: the disk reports writes as durable before they are. The checks must detect the loss. */

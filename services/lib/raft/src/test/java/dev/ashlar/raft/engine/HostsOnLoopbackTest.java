@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -31,6 +33,7 @@ import dev.ashlar.raft.PeerSecurity;
 import dev.ashlar.raft.ReplicatedGroup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Three hosts with real disks and sockets in one process. */
 @Tag("slow")
@@ -207,6 +210,29 @@ class HostsOnLoopbackTest {
         closed.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         start(leader);
         write(10);
+    }
+
+    /** A store stops waiting for a destruction after a timeout, and may then get the order to create a replica. */
+    @Test
+    void aReplicaIsNotCreatedBeforeItsPredecessorHasLeftTheLog() throws Exception {
+        int leader = leader(0);
+        MicroRaftHost host = hosts[leader];
+        states[leader][0].diskFull(true);
+        groups[leader][0].submit(new SimCommand(next++, () -> {}, failure -> {}));
+        Awaitility.await().atMost(PATIENCE).until(host::diskFull);
+        Member successor = new Member(members.get(leader).nodeId(), 100);
+        Callable<ReplicatedGroup> create =
+                () -> host.start(0, successor, members, List.of(successor), new SimState(() -> {}));
+
+        CompletableFuture<Void> destroyed = host.destroy(0);
+        FutureTask<ReplicatedGroup> early = new FutureTask<>(create);
+        Thread creator = Thread.ofPlatform().daemon().start(early);
+        Awaitility.await().atMost(PATIENCE).until(() -> creator.getState() == Thread.State.WAITING);
+        states[leader][0].diskFull(false);
+
+        assertThatThrownBy(early::get).hasMessageContaining("the previous replica has not stopped yet");
+        destroyed.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(create.call().fault()).isEmpty();
     }
 
     private void start(int i) throws IOException {

@@ -3,12 +3,6 @@ package dev.ashlar.raft.engine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import org.junit.jupiter.api.Tag;
@@ -33,26 +27,15 @@ class MemberHistoriesTest {
     private Path directory;
 
     @Test
-    void nothingAcknowledgedIsLostAndReplicasAreEqual() throws Exception {
-        AtomicInteger played = new AtomicInteger();
+    void nothingAcknowledgedIsLostAndReplicasAreEqual() {
         AtomicInteger changes = new AtomicInteger();
-        List<Future<?>> histories = new ArrayList<>();
-        try (ExecutorService threads =
-                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
-            for (long seed = FIRST_SEED; seed < FIRST_SEED + HISTORIES; seed++) {
-                MemberHistory history = new MemberHistory(seed, seed % 4 != 0, false);
-                histories.add(threads.submit(() -> {
-                    changes.addAndGet(play(history));
-                    int done = played.incrementAndGet();
-                    if (done % 250 == 0) {
-                        System.out.println(
-                                done + " of " + HISTORIES + " histories, " + changes + " changes of members");
-                    }
-                    return null;
-                }));
-            }
-            awaitAll(histories, threads);
-        }
+
+        SimSeries.play(
+                FIRST_SEED,
+                HISTORIES,
+                directory,
+                (seed, place) -> changes.addAndGet(new MemberHistory(seed, seed % 4 != 0, false).play(place)));
+
         assertThat(changes.get()).as("changes of members").isGreaterThan(5 * HISTORIES);
     }
 
@@ -72,16 +55,5 @@ class MemberHistoriesTest {
         int changes = history.play(place);
         FileTree.delete(place);
         return changes;
-    }
-
-    private static void awaitAll(List<Future<?>> histories, ExecutorService threads) throws InterruptedException {
-        for (Future<?> history : histories) {
-            try {
-                history.get();
-            } catch (ExecutionException e) {
-                threads.shutdownNow();
-                throw new AssertionError(e.getCause().getMessage(), e.getCause());
-            }
-        }
     }
 }

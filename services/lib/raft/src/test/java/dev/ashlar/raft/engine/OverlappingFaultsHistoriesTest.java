@@ -1,6 +1,5 @@
 package dev.ashlar.raft.engine;
 
-import java.io.IOException;
 import java.nio.file.Path;
 
 import org.junit.jupiter.api.Tag;
@@ -11,12 +10,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("seeded")
 class OverlappingFaultsHistoriesTest {
     @Test
-    void nothingIsLostAndAMajorityWrites(@TempDir(factory = SimDisks.class) Path directory) throws IOException {
+    void nothingIsLostAndAMajorityWrites(@TempDir(factory = SimDisks.class) Path directory) {
         OverlappingFaultsHistory.playAll(directory);
     }
 
     @Test
-    void theSameHoldsWhenStatesFail(@TempDir(factory = SimDisks.class) Path directory) throws IOException {
+    void theSameHoldsWhenStatesFail(@TempDir(factory = SimDisks.class) Path directory) {
         OverlappingFaultsHistory.playVariant(directory, SimOverlappingFaults::strikeStates);
     }
 }

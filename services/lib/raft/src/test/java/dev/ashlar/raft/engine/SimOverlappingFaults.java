@@ -100,8 +100,7 @@ final class SimOverlappingFaults {
                 later(() -> state.diskFull(false));
             }
             default -> {
-                // A follower of 0.4.0 may wait for the snapshot of such a leader for ever.
-                thread.hangs(versions.isEmpty());
+                thread.hangs(true);
                 later(() -> thread.hangs(false));
             }
         }

@@ -101,6 +101,15 @@ final class SimWorld {
         return rules.getOrDefault(new Link(from, to), Rule.OPEN).dropProbability < 1;
     }
 
+    /** Whether one of the four connections of a probe is accepted in time. Bandwidth does not matter to a probe. */
+    boolean connectsWithin(String from, String to, long nanos) {
+        Rule there = rules.getOrDefault(new Link(from, to), Rule.OPEN);
+        Rule back = rules.getOrDefault(new Link(to, from), Rule.OPEN);
+        double failureProbability = 1 - (1 - there.dropProbability) * (1 - back.dropProbability);
+        return there.extraDelayNanos + back.extraDelayNanos < nanos
+                && random.nextDouble() >= Math.pow(failureProbability, 4);
+    }
+
     /** Delivers after 0.1 to 3 ms, in order unless the rule says otherwise, or never. */
     void deliver(String from, String to, int bytes, Runnable arrival) {
         Link link = new Link(from, to);

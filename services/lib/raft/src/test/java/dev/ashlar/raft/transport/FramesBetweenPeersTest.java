@@ -98,6 +98,21 @@ class FramesBetweenPeersTest {
         await().untilAsserted(() -> assertThat(inboxA.unreachable).contains(B));
     }
 
+    @Test
+    void aProbeReportsOnlyAMachineThatAcceptsNoConnection() throws Exception {
+        TcpTransport a = peers.start(A, inboxA);
+        peers.start(B, inboxB);
+        peers.start(C, new Inbox());
+        turn(a, () -> List.of(B, C).forEach(a::dial));
+        await().until(() -> a.isReachable(B) && a.isReachable(C));
+        peers.firewall.link(A, C).stopListening();
+
+        turn(a, () -> List.of(B, C).forEach(peer -> a.probe(peer, 150_000_000)));
+
+        await().until(() -> inboxA.unreachable.contains(C));
+        assertThat(inboxA.unreachable).containsExactly(C);
+    }
+
     private static void sendTen(TcpTransport from, String to, int first, Random sizes) {
         for (int number = first; number < first + 10; number++) {
             from.send(to, frame(number, 4 + sizes.nextInt(3_000)));

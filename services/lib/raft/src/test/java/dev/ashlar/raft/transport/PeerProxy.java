@@ -88,6 +88,11 @@ public final class PeerProxy implements AutoCloseable {
         sockets.forEach(PeerProxy::closeQuietly);
     }
 
+    /** Keeps the open connections, and accepts no further one. */
+    void stopListening() throws IOException {
+        listener.close();
+    }
+
     @Override
     public void close() {
         try {
