@@ -23,12 +23,17 @@ final class LogWriter {
     /** Maximum number of memory blocks kept for later batches. */
     private static final int KEPT_MEMORY = 3;
 
+    /** Unit in which file systems cache and read a file. */
+    private static final int PAGE_BYTES = 4 << 10;
+
     private final Object lock = new Object();
     private final Disk disk;
     private final SegmentSupply supply;
     private final Map<Integer, EntryIndex> groups;
     private final ConcurrentSkipListMap<Long, Segment> segments = new ConcurrentSkipListMap<>();
     private final RecordFormat format = new RecordFormat();
+    /** Belongs to the running sync. */
+    private final ByteBuffer zeroPage = ByteBuffer.allocateDirect(PAGE_BYTES);
 
     private final Deque<BatchMemory> memory = new ArrayDeque<>();
     /** Batches that were completed by a change of segments and not passed to a sync yet. */
@@ -266,9 +271,12 @@ final class LogWriter {
             for (Batch batch : batches) {
                 Segment segment = batch.segment;
                 bytes += batch.end() - batch.base;
+                // The BEGIN may be in the file already.
+                clearLastPage(segment, batch.base + RecordFormat.HEADER_BYTES, batch.end());
                 disk.write(segment.file, segment.channel, batch.bytes(), batch.base);
                 disk.force(segment.file, segment.channel, false);
             }
+            clearLastPage(markSegment, markAt, markAt + RecordFormat.HEADER_BYTES);
             disk.write(markSegment.file, markSegment.channel, mark, markAt);
         } catch (IOException | RuntimeException e) {
             IOException cause = e instanceof IOException io ? io : new IOException(e);
@@ -284,6 +292,20 @@ final class LogWriter {
         }
         supply.giveBack(unneeded);
         supply.written(bytes);
+    }
+
+    /**
+     * Fills the page in which an append will end with zeroes, if the log has nothing in that page yet. The kernel reads an
+     * uncached page from the disk before it changes a part of it, but not before it replaces all of it.
+     *
+     * @param unusedFrom offset from which the segment has no record of the log
+     */
+    private void clearLastPage(Segment segment, int unusedFrom, int end) throws IOException {
+        int page = end - end % PAGE_BYTES;
+        if (unusedFrom <= page && page < end) {
+            zeroPage.clear().limit(Math.min(PAGE_BYTES, segment.size - page));
+            disk.write(segment.file, segment.channel, zeroPage, page);
+        }
     }
 
     byte[] read(LogPosition position) throws IOException {
