@@ -84,6 +84,16 @@ public final class RowKeys {
         return row((byte) -1, 0);
     }
 
+    /** First row of the changes. */
+    public byte[] firstChange() {
+        return row(CHANGE, 0);
+    }
+
+    /** First row after the changes. */
+    public byte[] afterChanges() {
+        return end(CHANGE);
+    }
+
     /** A row with its prefix, and with room for {@code more} bytes. */
     private byte[] row(byte kind, int more) {
         byte[] row = new byte[PREFIX_BYTES + more];

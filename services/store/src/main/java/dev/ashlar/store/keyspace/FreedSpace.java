@@ -11,8 +11,8 @@ import dev.ashlar.mvcc.WritableKeyspace;
 import dev.ashlar.raft.state.Compactions;
 
 /**
- * Finds the keyspaces that have shrunk enough for a compaction of their files. The database's own statistics count rows, so they
- * miss the deletion of a few large values among many small ones. Belongs to the thread that applies entries.
+ * Finds the keyspaces that have shrunk enough for a compaction of their files. The periodic check compares files with
+ * uncompressed rows, so it misses deleted values that compress well. Belongs to the thread that applies entries.
  */
 final class FreedSpace {
     /** Largest size of each large keyspace since its last compaction. */
@@ -27,18 +27,23 @@ final class FreedSpace {
     /** Must be called when changes of keyspaces were written. */
     void written(Keyspaces keyspaces, Set<Integer> changed) {
         for (int number : changed) {
-            Optional<WritableKeyspace> keyspace = keyspaces.get(number);
-            long bytes = keyspace.map(WritableKeyspace::bytes).orElse(0L);
-            long peak = peakBytes.getOrDefault(number, 0L);
-            if (bytes > peak && Compactions.isWorthwhile(bytes, bytes)) {
-                peakBytes.put(number, bytes);
-            } else if (Compactions.isWorthwhile(peak - bytes, peak) && !isDeletingRows(keyspaces, number)) {
-                peakBytes.remove(number);
-                keyspace.ifPresent(exists -> peakBytes.put(number, bytes));
-                compact.accept(number);
-            } else if (keyspace.isEmpty() && !Compactions.isWorthwhile(peak, peak)) {
-                peakBytes.remove(number);
-            }
+            check(keyspaces, number);
+        }
+        check(keyspaces, Keyspaces.UNLISTED);
+    }
+
+    private void check(Keyspaces keyspaces, int number) {
+        Optional<WritableKeyspace> keyspace = keyspaces.get(number);
+        long bytes = keyspace.map(WritableKeyspace::bytes).orElse(0L);
+        long peak = peakBytes.getOrDefault(number, 0L);
+        if (bytes > peak && Compactions.isWorthwhile(bytes, bytes)) {
+            peakBytes.put(number, bytes);
+        } else if (Compactions.isWorthwhile(peak - bytes, peak) && !isDeletingRows(keyspaces, number)) {
+            peakBytes.remove(number);
+            keyspace.ifPresent(exists -> peakBytes.put(number, bytes));
+            compact.accept(number);
+        } else if (keyspace.isEmpty() && !Compactions.isWorthwhile(peak, peak)) {
+            peakBytes.remove(number);
         }
     }
 

@@ -17,6 +17,8 @@ import dev.ashlar.mvcc.Retention;
 import dev.ashlar.raft.Command;
 import dev.ashlar.raft.CommandCosts;
 import dev.ashlar.raft.LogEntry;
+import dev.ashlar.raft.state.Compactions;
+import dev.ashlar.raft.state.Region;
 import dev.ashlar.raft.state.RocksResources;
 import dev.ashlar.store.keyspace.KeyspaceStateMachine;
 import dev.ashlar.store.keyspace.RowCache;
@@ -118,6 +120,15 @@ public final class KvStateMachine extends KeyspaceStateMachine {
     @Override
     public CommandCosts costs() {
         return costs;
+    }
+
+    @Override
+    protected List<Region> regions() throws IOException {
+        return reader.regions();
+    }
+
+    Compactions compactions() {
+        return database().compactions();
     }
 
     // ---- Applying entries

@@ -13,6 +13,7 @@ import dev.ashlar.etcd.proto.KeyTableRow;
 import dev.ashlar.etcd.proto.KeyspaceCounters;
 import dev.ashlar.mvcc.Keyspace;
 import dev.ashlar.mvcc.Table;
+import dev.ashlar.raft.state.Region;
 import dev.ashlar.raft.state.StateChecksum;
 import dev.ashlar.raft.state.StateDatabase;
 import dev.ashlar.raft.state.StateView;
@@ -84,6 +85,10 @@ public final class ShardReader extends KeyspaceStateReader implements KvReader {
         if (!dueVerification.compareAndSet(null, due)) {
             due.close();
         }
+    }
+
+    List<Region> regions() throws IOException {
+        return ShardRegions.of(newestRows());
     }
 
     @Override

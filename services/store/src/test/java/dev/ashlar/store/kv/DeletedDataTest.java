@@ -1,13 +1,18 @@
 package dev.ashlar.store.kv;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.AfterEach;
@@ -22,6 +27,7 @@ import dev.ashlar.etcd.proto.DeleteRangeRequest;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceDeletion;
+import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.etcd.proto.PutRequest;
 import dev.ashlar.etcd.proto.RangeRequest;
 import dev.ashlar.etcd.proto.RangeResponse;
@@ -96,6 +102,65 @@ class DeletedDataTest {
         kv.etcd(team().setCleaning(Cleaning.getDefaultInstance()));
 
         await(() -> kv.shard.fileBytes() < MIB);
+    }
+
+    /** Regression: each tombstone counted as a row of the average size, and the whole database was rewritten. */
+    @Test
+    void smallDeletionsDoNotRewriteLargeValuesBesideThem() throws Exception {
+        put(0, 80, MIB);
+        kv.shard.reader().defragment(TEAM).get();
+        Set<Path> cold = largeFiles();
+
+        for (int from = 100; from < 600; from += 100) {
+            putInOneRevision(from, from + 100);
+        }
+        delete(100, 600);
+        put(600, 601, 1);
+        compact();
+        kv.shard.compactions().requestCheck().get();
+
+        assertThat(largeFiles()).isNotEmpty().containsAll(cold);
+    }
+
+    @Test
+    void garbageFromBeforeARestartLeavesTheDiskAndOtherKeyspacesStayAsTheyAre() throws Exception {
+        put(TEAM, 0, 40, MIB);
+        kv.shard.reader().defragment(TEAM).get();
+        List<Integer> deleted = List.of(create("a"), create("b"));
+        for (int keyspace : deleted) {
+            put(keyspace, 0, 50, MIB);
+            kv.shard.reader().defragment(keyspace).get();
+        }
+        Path cold = Collections.min(largeFiles());
+        for (String name : List.of("a", "b")) {
+            kv.etcd(KeyspaceCommand.newBuilder()
+                    .setDeletion(KeyspaceDeletion.newBuilder().setName(name)));
+        }
+        for (int keyspace : deleted) {
+            kv.etcd(KeyspaceCommand.newBuilder().setKeyspace(keyspace).setCleaning(Cleaning.getDefaultInstance()));
+        }
+        kv.reopen();
+
+        kv.shard.compactions().requestCheck().get();
+
+        assertThat(kv.shard.fileBytes()).isBetween(40L * MIB, 41L * MIB);
+        assertThat(cold).exists();
+    }
+
+    @Test
+    void largeValuesThatWereDeletedBetweenRestartsLeaveTheDisk() throws Exception {
+        put(0, 80, MIB);
+        put(100, 3_000, 1);
+        kv.shard.reader().defragment(TEAM).get();
+        for (int from = 0; from < 80; from += 40) {
+            delete(from, from + 40);
+            compact();
+            kv.reopen();
+        }
+
+        kv.shard.compactions().requestCheck().get();
+
+        assertThat(kv.shard.fileBytes()).isLessThan(MIB);
     }
 
     @Test
@@ -203,11 +268,40 @@ class DeletedDataTest {
                 .getCount();
     }
 
+    private int create(String name) throws IOException {
+        KeyspaceCreation.Builder creation = KeyspaceCreation.newBuilder().setName(name);
+        return ((KeyspaceEntry) kv.etcd(KeyspaceCommand.newBuilder().setCreation(creation))
+                        .answer())
+                .getNumber();
+    }
+
+    /** Table files of the full size. A rewritten file has a new name, and names rise. */
+    private Set<Path> largeFiles() throws IOException {
+        try (Stream<Path> files = Files.list(kv.root.resolve("state"))) {
+            return files.filter(file -> file.toFile().length() > 30 * MIB).collect(Collectors.toSet());
+        }
+    }
+
+    private void putInOneRevision(int from, int to) throws IOException {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (int i = from; i < to; i++) {
+            txn.addSuccess(
+                    RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key(i))));
+        }
+        kv.etcd(team().setTxn(txn));
+    }
+
     private void put(int from, int to, int valueBytes) throws IOException {
+        put(TEAM, from, to, valueBytes);
+    }
+
+    private void put(int keyspace, int from, int to, int valueBytes) throws IOException {
         byte[] value = new byte[valueBytes];
         new Random(1).nextBytes(value);
         for (int i = from; i < to; i++) {
-            kv.etcd(team().setPut(PutRequest.newBuilder().setKey(key(i)).setValue(ByteString.copyFrom(value))));
+            kv.etcd(KeyspaceCommand.newBuilder()
+                    .setKeyspace(keyspace)
+                    .setPut(PutRequest.newBuilder().setKey(key(i)).setValue(ByteString.copyFrom(value))));
         }
     }
 

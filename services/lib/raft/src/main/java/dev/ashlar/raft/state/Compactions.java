@@ -4,9 +4,10 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
@@ -29,7 +30,7 @@ public final class Compactions {
     private static final Logger LOG = LoggerFactory.getLogger(Compactions.class);
 
     private static final long GARBAGE_BYTES_MIN = 64 << 20;
-    private static final int GARBAGE_SHARE = 4;
+    static final int GARBAGE_SHARE = 4;
     private static final long TOMBSTONES_MIN = 10_000;
     private static final long GARBAGE_CHECK_MS = 10_000;
     private static final long CANCEL_CHECK_MS = 20;
@@ -40,10 +41,23 @@ public final class Compactions {
     /** Waiting compactions from which scans request no further ones. A later scan repeats its request. */
     private static final int WAITING_MAX = 16;
 
-    /** The first byte of a row is its type, which is a letter. */
-    private static final byte[] FIRST = {0};
+    /**
+     * Bytes that a compaction may rewrite for each tombstone that scans have skipped. Skipping one takes about as long as
+     * rewriting some tens of bytes, and scans that have met tombstones tend to meet them again.
+     */
+    private static final long BYTES_PER_SKIPPED_TOMBSTONE = 256;
 
-    private static final byte[] LAST = {(byte) 0xff};
+    /**
+     * What the compaction of the smallest range may rewrite in a large database: the files of level 0 span all rows, so they are
+     * merged with the whole level below.
+     */
+    private static final long UPPER_LEVELS_BYTES = 256 << 20;
+
+    /** Source of the regions of a database, in the order of their rows. Called by the compactor's thread. */
+    @FunctionalInterface
+    interface Regions {
+        List<Region> list() throws IOException;
+    }
 
     @SuppressWarnings("ArrayRecordComponent") // Equal only to itself.
     private record Request(byte[] low, byte[] high, boolean isUrgent, CompletableFuture<Void> done) {
@@ -55,20 +69,25 @@ public final class Compactions {
     private final LiveDatabase database;
     private final Compactor compactor;
     private final Path directory;
+    private final Regions regions;
+    private final Garbage garbage = new Garbage();
 
     // Guarded by this.
     private final Deque<Request> waiting = new ArrayDeque<>();
     private Optional<Request> running = Optional.empty();
     private Optional<ScheduledFuture<?>> checks = Optional.empty();
-    private boolean isCheckWaiting;
+    private Optional<CompletableFuture<Void>> waitingCheck = Optional.empty();
+    /** Tombstones that slow scans have skipped since they last caused a compaction. */
+    private long skippedTombstones;
 
     /** Belongs to the compactor's thread. */
     private long nextWarningNanos = System.nanoTime();
 
-    Compactions(LiveDatabase database, Compactor compactor, Path directory) {
+    Compactions(LiveDatabase database, Compactor compactor, Path directory, Regions regions) {
         this.database = database;
         this.compactor = compactor;
         this.directory = directory;
+        this.regions = regions;
     }
 
     /** Whether enough of some data is deleted to pay for rewriting the rest. */
@@ -77,7 +96,9 @@ public final class Compactions {
     }
 
     synchronized void start() {
-        checks = Optional.of(compactor.every(GARBAGE_CHECK_MS, this::requestCheck));
+        checks = Optional.of(compactor.every(GARBAGE_CHECK_MS, () -> {
+            var unused = requestCheck();
+        }));
     }
 
     synchronized void stop() {
@@ -114,11 +135,31 @@ public final class Compactions {
         return request.done();
     }
 
-    /** Takes what a scan has met in a range, and compacts the range if that was mostly tombstones. */
-    public void scanned(byte[] low, byte[] high, long rows, long tombstones) {
-        if (tombstones >= TOMBSTONES_MIN && tombstones >= rows) {
-            suggest(low, high);
+    /**
+     * Takes what a scan has met in a range. Compacts the range if that was mostly tombstones, once such scans have together cost
+     * about as much as the compaction will. Only a walk may call this.
+     */
+    public void scanned(byte[] low, byte[] high, long rows, long tombstones) throws IOException {
+        if (tombstones < TOMBSTONES_MIN || tombstones < rows) {
+            return;
         }
+        long costBytes;
+        try {
+            costBytes = Math.min(fileBytes(database.opened()), UPPER_LEVELS_BYTES);
+        } catch (RocksDBException e) {
+            throw database.fault("read", e);
+        }
+        synchronized (this) {
+            skippedTombstones += tombstones;
+            if (skippedTombstones * BYTES_PER_SKIPPED_TOMBSTONE >= costBytes) {
+                skippedTombstones = 0;
+                suggest(low, high);
+            }
+        }
+    }
+
+    static long fileBytes(RocksDB db) throws RocksDBException {
+        return db.getLongProperty("rocksdb.live-sst-files-size");
     }
 
     /** Compacts a range that slows scans, unless that is in progress or many compactions wait. */
@@ -129,43 +170,56 @@ public final class Compactions {
         }
     }
 
-    /** Has the whole database compacted if its statistics show much garbage: of any kind, and also from before a restart. */
-    synchronized void requestCheck() {
-        if (!isCheckWaiting) {
-            isCheckWaiting = true;
-            compactor.execute(this::check);
+    /** Looks for {@link Garbage}, as happens periodically. The result completes after the compaction, if one is due. */
+    public synchronized CompletableFuture<Void> requestCheck() {
+        if (waitingCheck.isEmpty()) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            waitingCheck = Optional.of(done);
+            compactor.execute(() -> {
+                try {
+                    check();
+                } finally {
+                    done.complete(null);
+                }
+            });
         }
+        return waitingCheck.get();
     }
 
     private void check() {
         synchronized (this) {
-            isCheckWaiting = false;
+            waitingCheck = Optional.empty();
             if (!waiting.isEmpty()) {
                 return;
             }
         }
         try {
-            if (database.callShort(Compactions::hasMuchGarbage)) {
-                suggest(FIRST, LAST);
+            if (database.callShort(Compactions::fileBytes) < GARBAGE_BYTES_MIN) {
+                return;
+            }
+            List<Garbage.Usage> due = garbage.select(measure());
+            if (due.isEmpty()) {
+                return;
+            }
+            Request request = new Request(
+                    due.getFirst().region().rows().low(),
+                    due.getLast().region().rows().high(),
+                    false,
+                    new CompletableFuture<>());
+            run(request);
+            if (!request.done().isCompletedExceptionally()) {
+                garbage.compacted(due, measure());
             }
         } catch (IOException closed) {
             LOG.debug("cannot read the statistics of {}: {}", directory, closed.getMessage());
         }
     }
 
-    /** Assumes that each tombstone hides a row of the average size. */
-    private static boolean hasMuchGarbage(RocksDB db) throws RocksDBException {
-        long bytes = db.getLongProperty("rocksdb.live-sst-files-size");
-        if (bytes < GARBAGE_BYTES_MIN) {
-            return false;
-        }
-        Map<String, String> files = db.getMapProperty("rocksdb.aggregated-table-properties");
-        long tombstones =
-                Long.parseLong(files.get("num_deletions")) + db.getLongProperty("rocksdb.num-deletes-active-mem-table");
-        long entries =
-                Long.parseLong(files.get("num_entries")) + db.getLongProperty("rocksdb.num-entries-active-mem-table");
-        double share = (double) tombstones / Math.max(1, entries - tombstones);
-        return isWorthwhile((long) (share * bytes), bytes);
+    private List<Garbage.Usage> measure() throws IOException {
+        List<Region> all = regions.list();
+        List<Garbage.Usage> usages = new ArrayList<>();
+        database.runLong("measure", db -> usages.addAll(Garbage.measure(db, all)));
+        return usages;
     }
 
     private void run(Request request) {

@@ -73,12 +73,17 @@ final class LiveDatabase {
      * @param openedAt receives the index of a database that was opened or has replaced another, before any reader can
      *     use it
      */
-    LiveDatabase(RocksResources resources, StateDirectory directory, StateFormat format, LongConsumer openedAt) {
+    LiveDatabase(
+            RocksResources resources,
+            StateDirectory directory,
+            StateFormat format,
+            LongConsumer openedAt,
+            Compactions.Regions regions) {
         this.resources = resources;
         this.directory = directory;
         this.format = format;
         this.openedAt = openedAt;
-        this.compactions = new Compactions(this, resources.compactor(), directory.live());
+        this.compactions = new Compactions(this, resources.compactor(), directory.live(), regions);
     }
 
     // ---- opening and closing

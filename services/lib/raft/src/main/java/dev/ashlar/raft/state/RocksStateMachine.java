@@ -3,6 +3,7 @@ package dev.ashlar.raft.state;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -72,7 +73,8 @@ public abstract class RocksStateMachine implements StateMachine {
                 resources,
                 new StateDirectory(directory),
                 new StateFormat(firstVersion, newestVersion),
-                index -> applied = index);
+                index -> applied = index,
+                this::regions);
         this.database = new StateDatabase(live);
     }
 
@@ -94,6 +96,15 @@ public abstract class RocksStateMachine implements StateMachine {
      * Called after the turn was written: readers may now see the changes. The outcomes are reported after this call.
      */
     protected abstract void afterWrite();
+
+    /**
+     * Divides the written rows for compactions. Rows outside of all regions are left to RocksDB's own compactions. Any thread.
+     *
+     * @return regions in the order of their rows
+     */
+    protected List<Region> regions() throws IOException {
+        return List.of(Region.ALL);
+    }
 
     // ---- called by the subclass
 

@@ -124,7 +124,7 @@ public final class StateDatabase {
 
     /** Size of the files that hold the flushed data. */
     public long fileBytes() throws IOException {
-        return live.callShort(rocks -> rocks.getLongProperty("rocksdb.live-sst-files-size"));
+        return live.callShort(Compactions::fileBytes);
     }
 
     /** Scans the written data. */

@@ -34,12 +34,41 @@ class CompactionsTest {
                         IntStream.rangeClosed(2, 1_500).mapToObj(i -> i + "=").toArray(String[]::new));
             }
             try (Register register = fixture.open("state")) {
-                register.database().compactions().requestCheck();
+                register.database().compactions().requestCheck().get(2, TimeUnit.MINUTES);
 
-                await(() -> register.fileBytes() < 1 << 20);
+                assertThat(register.fileBytes()).isLessThan(1 << 20);
                 assertThat(register.raw("1")).isPresent();
             }
         }
+    }
+
+    @Test
+    void scansCauseACompactionOnlyWhenTheyHaveCostAboutAsMuch() throws Exception {
+        try (StateFixture fixture = new StateFixture();
+                Register register = fixture.open("state")) {
+            fill(register, 200);
+            compact(register).get();
+            StateFixture.turn(
+                    register,
+                    201,
+                    IntStream.rangeClosed(2, 200).mapToObj(i -> i + "=").toArray(String[]::new));
+
+            scan(register, 20_000);
+            assertThat(register.fileBytes()).isGreaterThan(7 << 20);
+
+            scan(register, 30_000);
+            assertThat(register.fileBytes()).isLessThan(1 << 20);
+        }
+    }
+
+    /** Reports a scan, and waits for the compaction that it may have requested. */
+    private static void scan(Register register, long tombstones) throws Exception {
+        Compactions compactions = register.database().compactions();
+        var unused = register.database().walk(_ -> {
+            compactions.scanned(Register.bytes("a"), Register.bytes("z"), 1, tombstones);
+            return true;
+        });
+        compactions.requestCheck().get(2, TimeUnit.MINUTES);
     }
 
     @Test
@@ -81,7 +110,7 @@ class CompactionsTest {
         try (StateFixture fixture = new StateFixture();
                 Register register = fixture.open("state")) {
             fill(register, 2);
-            Compactions compactions = new Compactions(register.live(), paused, fixture.root);
+            Compactions compactions = new Compactions(register.live(), paused, fixture.root, register::regions);
             compactions.start();
             CompletableFuture<Void> throttled = compactions.request(Register.bytes("a"), Register.bytes("z"));
 
