@@ -1,11 +1,17 @@
 package dev.ashlar.raft.engine;
 
+import java.util.concurrent.TimeUnit;
+
 /**
- * The time that a replica gives an election in progress before it requests pre-votes itself.
+ * The time that a replica leaves to other candidates before it requests pre-votes itself.
  *
- * <p>A candidate's request leaves after its sync, and a vote after the voter's. If syncs take longer than the random part
- * of the election timers, every voter would become a candidate meanwhile, and split the vote again and again. The delay
- * is therefore measured in syncs of the local disk, and is negligible on a fast one.
+ * <ol>
+ *   <li>A candidate's request leaves after its sync, and a vote after the voter's. If syncs take longer than the random
+ *       part of the election timers, every voter would become a candidate meanwhile, and split the vote again and again.
+ *       This delay is therefore measured in syncs of the local disk, and is negligible on a fast one.
+ *   <li>A replica behind a slow link may win an election, fail check quorum, and campaign again while its late heartbeats
+ *       still bind the others. So it backs off after each leadership that has committed nothing.
+ * </ol>
  *
  * <p>Engine thread only.
  */
@@ -13,19 +19,23 @@ final class CampaignDelay {
     /** The other replica's sync may wait for one that is running. */
     private static final int SYNCS = 2;
 
+    private static final int BACKOFF_FACTOR = 4;
+    private static final long BACKOFF_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
     private final Engine engine;
     private final RaftStoreAdapter log;
-    /** A longer sync was a stall, which says nothing about the next one. */
-    private final long syncNanosMax;
-
+    private final Timing timing;
     private long sinceNanos;
     private int preVoteTerm;
+    private long steppedDownNanos;
+    private long steppedDownAtIndex = -1;
+    private long backoffNanos;
 
     CampaignDelay(Engine engine, RaftStoreAdapter log, Timing timing) {
         this.engine = engine;
         this.log = log;
-        this.syncNanosMax = timing.stallNanos();
-        this.sinceNanos = engine.clockNanos() - SYNCS * syncNanosMax;
+        this.timing = timing;
+        this.sinceNanos = engine.clockNanos() - SYNCS * timing.stallNanos();
     }
 
     /** Only the first pre-vote for a term counts: a requester that hears no response repeats its request for ever. */
@@ -36,12 +46,27 @@ final class CampaignDelay {
         }
     }
 
+    /** Records that this replica has ended its own leadership. */
+    void steppedDown(long commitIndex) {
+        long longer = Math.max(timing.electionTimeoutNanos(), BACKOFF_FACTOR * backoffNanos);
+        backoffNanos = commitIndex == steppedDownAtIndex ? Math.min(longer, BACKOFF_NANOS_MAX) : 0;
+        steppedDownAtIndex = commitIndex;
+        steppedDownNanos = engine.now();
+    }
+
+    /** The backoff ends early when another leader commits. */
+    boolean backsOff(long commitIndex) {
+        return commitIndex == steppedDownAtIndex && engine.now() - steppedDownNanos < backoffNanos;
+    }
+
     /** Whether a term or vote is being stored, or was stored or pre-voted for less than {@link #SYNCS} syncs ago. */
-    boolean isRunning() {
+    boolean awaitsSyncs() {
         if (log.termSync() > engine.outbox().durableSync()) {
             sinceNanos = engine.now();
             return true;
         }
-        return engine.now() - sinceNanos < SYNCS * Math.min(engine.diskSpeed().lastSyncTookNanos(), syncNanosMax);
+        // A longer sync was a stall, which says nothing about the next one.
+        long syncNanos = Math.min(engine.diskSpeed().lastSyncTookNanos(), timing.stallNanos());
+        return engine.now() - sinceNanos < SYNCS * syncNanos;
     }
 }
