@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  *       part of the election timers, every voter would become a candidate meanwhile, and split the vote again and again.
  *       This delay is therefore measured in syncs of the local disk, and is negligible on a fast one.
  *   <li>A replica behind a slow link may win an election, fail check quorum, and campaign again while its late heartbeats
- *       still bind the others. So it backs off after each leadership that has committed nothing.
+ *       still bind the others. So it backs off when it steps down again at the same commit index.
  * </ol>
  *
  * <p>Engine thread only.

@@ -1,5 +1,8 @@
 package dev.ashlar.raft.transport;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
@@ -111,6 +114,32 @@ class FramesBetweenPeersTest {
 
         await().until(() -> inboxA.unreachable.contains(C));
         assertThat(inboxA.unreachable).containsExactly(C);
+    }
+
+    @Test
+    void aProbeDoesNotReportAPeerWhoseFramesArrive() throws Exception {
+        TcpTransport a = peers.start(A, inboxA);
+        TcpTransport b = peers.start(B, inboxB);
+        peers.start(C, new Inbox());
+        turn(a, () -> List.of(B, C).forEach(a::dial));
+        await().until(() -> a.isReachable(B) && a.isReachable(C));
+        peers.firewall.link(A, B).stopListening();
+        peers.firewall.link(A, C).stopListening();
+
+        turn(a, () -> List.of(B, C).forEach(peer -> a.probe(peer, 2_000_000_000L)));
+        sendNow(b, A, frame(1, 4));
+
+        await().until(() -> inboxA.unreachable.contains(C));
+        assertThat(inboxA.unreachable).containsExactly(C);
+    }
+
+    @Test
+    void theMachineOfAPausedProcessIsNotLost() throws Exception {
+        try (ServerSocket neverAccepts = new ServerSocket(0, 64, InetAddress.getLoopbackAddress())) {
+            InetSocketAddress address = (InetSocketAddress) neverAccepts.getLocalSocketAddress();
+
+            await().until(() -> !new MachineProbe(address).findsMachineLost());
+        }
     }
 
     private static void sendTen(TcpTransport from, String to, int first, Random sizes) {
