@@ -30,14 +30,20 @@ set_parameter() { # NAME VALUE: an empty value removes the line
 
 # Version, replicas and partition
 
-entry_lines() { yaml_entry "${2:-$list}" "$1" "(ashlar/)?$service"; } # LIST [FILE]
+entry_lines() { # LIST KEY [FILE]: `kustomize edit` may have added an entry with the image's real name, whose version wins
+  local lines=''
+  [[ $2 != newTag && $2 != digest ]] || lines=$(yaml_entry "${3:-$list}" images "$(entry_value images newName "${3:-}")")
+  [[ -n $lines && -n $(sed -n "${lines}p" "${3:-$list}" | yaml_scan - "$2" .) ]] ||
+    lines=$(yaml_entry "${3:-$list}" "$1" "(ashlar/)?$service")
+  echo "$lines"
+}
 entry_value() { # LIST KEY [FILE]: of the service's entry
   local lines
-  lines=$(entry_lines "$1" "${3:-}")
+  lines=$(entry_lines "$@")
   [ -z "$lines" ] || sed -n "${lines}p" "${3:-$list}" | yaml_scan - "$2" .
 }
 set_entry_value() { # LIST KEY VALUE
-  LC_ALL=C sed -E "$(entry_lines "$1")s/^([^#]*$2:[[:space:]]*)[^[:space:],}]+/\\1$3/" "$list" > "$scratch/edited"
+  LC_ALL=C sed -E "$(entry_lines "$1" "$2")s/^([^#]*$2:[[:space:]]*)[^[:space:],}]+/\\1$3/" "$list" > "$scratch/edited"
   cat "$scratch/edited" > "$list"
 }
 
@@ -54,6 +60,7 @@ locate() {
 load() {
   overlay=$production version_file=$list replicas_file=$list rollout_file='' partition=0
   image=$(entry_value images newName) version=$(entry_value images newTag) replicas=$(entry_value replicas count)
+  [ -n "$version" ] || version=$(entry_value images digest | sed 's/^/@/')
   [[ -n $image && -n $version && $replicas =~ $NUMBER ]] ||
     die "$list needs newName and newTag for ashlar/$service in 'images', and a count in 'replicas', each entry on its own lines"
   image=${image#*/}

@@ -1,4 +1,4 @@
-# What the services may consist of, and where: their namespace alone. A kind that you add to an overlay (an Ingress, say) is named here, too.
+# What the services may consist of, and where: their namespace alone. A kind that you add to an overlay must be named here, too.
 apiVersion: argoproj.io/v1alpha1
 kind: AppProject
 metadata:
@@ -32,6 +32,18 @@ spec:
     - {group: policy, kind: PodDisruptionBudget}
     - {group: rbac.authorization.k8s.io, kind: Role}
     - {group: rbac.authorization.k8s.io, kind: RoleBinding}
+    # Kinds that Ashlar does not bring, but that teams commonly add.
+    - {group: '', kind: LimitRange}
+    - {group: '', kind: ResourceQuota}
+    - {group: autoscaling.k8s.io, kind: VerticalPodAutoscaler}
+    - {group: bitnami.com, kind: SealedSecret}
+    - {group: external-secrets.io, kind: ExternalSecret}
+    - {group: external-secrets.io, kind: SecretStore}
+    - {group: gateway.networking.k8s.io, kind: GRPCRoute}
+    - {group: gateway.networking.k8s.io, kind: HTTPRoute}
+    - {group: monitoring.coreos.com, kind: ServiceMonitor}
+    - {group: networking.k8s.io, kind: Ingress}
+    - {group: route.openshift.io, kind: Route}
 ---
 # The root application makes Applications, and nothing else. Whoever may create an Application in this project administers Argo CD.
 apiVersion: argoproj.io/v1alpha1

@@ -59,6 +59,15 @@ coordinator:
     type: ClusterIP
     annotations: {}
 
+# For all pods, including those of the Jobs and the archiver. The values of a service or of `backup` take precedence,
+# and their tolerations are added.
+pods:
+  labels: {}
+  annotations: {}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName:
+
 rollout:
   # The leading coordinator judges each change of the stores on a canary, and takes a bad one back
   # (docs/operations/automatic.md). `helm --wait` returns before the verdict.
@@ -153,6 +162,8 @@ monitoring:
 stopped: false
 # Spread the pods of each service over the nodes' zones.
 zoneSpread: false
+# No two stores share a node, and no two coordinators. A pod stays Pending while no such node is free.
+separateNodes: false
 # Of all claims. Default: that of the cluster.
 storageClass:
 clusterDomain: cluster.local

@@ -9,5 +9,9 @@ resources:
 images:
   - {name: registry.example/ashlar/coordinator, newTag: 0.6.0}
   - {name: registry.example/ashlar/store, newTag: 0.6.0}
+# On kind, a NetworkPolicy can stall new connections for a minute (kind#4222).
+patches:
+  - target: {kind: NetworkPolicy}
+    patch: '{$patch: delete, kind: Any, metadata: {name: any}}'
 components:
   - ../components/open

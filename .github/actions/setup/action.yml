@@ -11,7 +11,7 @@ runs:
     - uses: mamba-org/setup-micromamba@v2
       with:
         environment-name: tools
-        create-args: actionlint etcd kubernetes-client kubernetes-helm seaweedfs shellcheck
+        create-args: actionlint etcd kubernetes-client kubernetes-helm kustomize seaweedfs shellcheck
         condarc: |
           channels: [conda-forge]
         init-shell: none

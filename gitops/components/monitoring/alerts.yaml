@@ -166,6 +166,14 @@ spec:
           annotations:
             summary: 'The restore of the keyspace {{ $labels.keyspace }} is unfinished, so no backup can be made'
             runbook: docs/operations/backup.md#an-interrupted-restore
+        - alert: AshlarBackupFailed
+          # the last scheduled Job has not succeeded and has no running pod: it cannot start, or has failed
+          expr: 'max by (namespace) (kube_cronjob_status_last_schedule_time{cronjob="backup"}) > max by (namespace) (kube_cronjob_status_last_successful_time{cronjob="backup"} or kube_cronjob_created{cronjob="backup"}) unless on (namespace) kube_pod_status_phase{pod=~"backup-.+", phase="Running"} == 1'
+          for: 30m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The last backup Job cannot start, or has failed'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarBackupOld
           # one that never succeeded is as old as its CronJob
           expr: 'time() - max by (namespace) (kube_cronjob_status_last_successful_time{cronjob="backup"} or kube_cronjob_created{cronjob="backup"}) > 2 * 86400'

@@ -42,24 +42,39 @@ templates read nested values as (.Values.etcd).enabled, and repeat the defaults 
 {{- end }}
 {{- end }}
 
-{{- /* The metadata of a pod. Takes (list VALUES OWN-LABELS). */}}
-{{- define "ashlar.podMetadata" -}}
-labels: {{ include "ashlar.strings" (merge (last .) ((first .).podLabels | default dict)) }}
-{{- with (first .).podAnnotations }}
-annotations: {{ include "ashlar.strings" . }}
+{{- /* The metadata of a pod. Takes (list $ VALUES OWN-LABELS). */}}
+{{- define "ashlar.podMetadata" }}
+{{- $all := (first .).Values.pods | default dict }}
+{{- $values := index . 1 -}}
+labels: {{ include "ashlar.overridden" (list $all.labels $values.podLabels (last .)) }}
+{{- if or $all.annotations $values.podAnnotations }}
+annotations: {{ include "ashlar.overridden" (list $all.annotations $values.podAnnotations) }}
 {{- end }}
 {{- end }}
 
+{{- /* A list of maps as one map of strings, in which later ones win. Unlike `merge`, also with false or an empty value. */}}
+{{- define "ashlar.overridden" }}
+{{- $result := dict }}
+{{- range . }}{{ range $key, $value := . }}{{ $_ := set $result $key $value }}{{ end }}{{ end }}
+{{- include "ashlar.strings" $result }}
+{{- end }}
+
 {{- /* The fields that the pods of services and Jobs share. Takes (list $ VALUES). Ends within securityContext. */}}
-{{- define "ashlar.pod" -}}
+{{- define "ashlar.pod" }}
+{{- $all := (first .).Values.pods | default dict }}
+{{- $values := last . -}}
 enableServiceLinks: false
-{{- with (last .).nodeSelector }}
-nodeSelector: {{ include "ashlar.strings" . }}
+{{- if or $all.nodeSelector $values.nodeSelector }}
+nodeSelector: {{ include "ashlar.overridden" (list $all.nodeSelector $values.nodeSelector) }}
 {{- end }}
-{{- range $field := list "tolerations" "affinity" "priorityClassName" }}
-{{- with get (last $) $field }}
-{{ $field }}: {{ toJson . }}
+{{- with concat ($all.tolerations | default list) ($values.tolerations | default list) }}
+tolerations: {{ toJson . }}
 {{- end }}
+{{- with $values.affinity }}
+affinity: {{ toJson . }}
+{{- end }}
+{{- with $values.priorityClassName | default $all.priorityClassName }}
+priorityClassName: {{ toJson . }}
 {{- end }}
 securityContext:
   runAsNonRoot: true

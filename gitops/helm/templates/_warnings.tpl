@@ -4,7 +4,8 @@
   "priorityClassName" "podAnnotations" "podLabels" "service" }}
 {{- $known := dict "store." $service "coordinator." $service "image." (list "registry" "prefix" "tag" "pullSecret")
   "" (list "global" "enabled" "image" "auth" "makeTokens" "store" "coordinator" "etcd" "tls" "backup" "restore"
-    "rollout" "monitoring" "stopped" "zoneSpread" "storageClass" "clusterDomain" "apiServerPort" "openshift") }}
+    "pods" "rollout" "monitoring" "stopped" "zoneSpread" "separateNodes" "storageClass"
+    "clusterDomain" "apiServerPort" "openshift") }}
 {{- range $path, $names := $known }}
 {{- range $name, $_ := ternary $.Values (get $.Values (trimSuffix "." $path)) (empty $path) }}
 {{- if not (has $name $names) }}

@@ -32,7 +32,7 @@ spec:
     matchLabels: {{ include "ashlar.selector" "store-archiver" }}
   template:
     metadata:
-      {{- include "ashlar.podMetadata" (list $backup (include "ashlar.selector" "store-archiver" | fromYaml)) | nindent 6 }}
+      {{- include "ashlar.podMetadata" (list . $backup (include "ashlar.selector" "store-archiver" | fromYaml)) | nindent 6 }}
     spec:
       serviceAccountName: {{ include "ashlar.jobAccount" . }}
       {{- if and .Values.image.pullSecret ($backup.serviceAccount).name (not ($backup.serviceAccount).create) }}

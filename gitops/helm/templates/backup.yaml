@@ -21,7 +21,7 @@
 {{- end }}
 {{- range $variable, $value := $backup.env }}{{ $_ := set $env $variable $value }}{{ end -}}
 metadata:
-  {{- include "ashlar.podMetadata" (list $backup (dict "app.kubernetes.io/name" "store-backup")) | nindent 2 }}
+  {{- include "ashlar.podMetadata" (list $root $backup (dict "app.kubernetes.io/name" "store-backup")) | nindent 2 }}
 spec:
   restartPolicy: Never
   serviceAccountName: {{ include "ashlar.jobAccount" $root }}

@@ -1,6 +1,12 @@
 {{- /* gitops/base has the same StatefulSets, with the reasons for their fields. */}}
 {{- range $name := list "coordinator" "store" }}
 {{- $values := get $.Values $name }}
+{{- if $.Values.separateNodes }}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "ashlar.selector" $name | fromYaml)) }}
+{{- $terms := append (get (($values.affinity).podAntiAffinity | default dict) $required | default list) $term }}
+{{- $values = mergeOverwrite (deepCopy $values) (dict "affinity" (dict "podAntiAffinity" (dict $required $terms))) }}
+{{- end }}
 {{- $store := eq $name "store" }}
 {{- $etcd := and $store ($.Values.etcd).enabled }}
 {{- $automatic := ($.Values.rollout).automatic | default false }}
@@ -85,7 +91,7 @@ spec:
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   template:
     metadata:
-      {{- include "ashlar.podMetadata" (list $values $labels) | nindent 6 }}
+      {{- include "ashlar.podMetadata" (list $ $values $labels) | nindent 6 }}
     spec:
       serviceAccountName: {{ $name }}
       automountServiceAccountToken: {{ or $store $automatic }}

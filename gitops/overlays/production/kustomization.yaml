@@ -21,6 +21,7 @@ components: # in any order
   # - ../../production/recover
   # - ../../production/restore
 patches:
+  - {path: pods.yaml, target: {kind: StatefulSet|Deployment|Job|CronJob}}
   - path: settings.yaml
 configMapGenerator:
   - {name: parameters, behavior: merge, envs: [parameters.env]}

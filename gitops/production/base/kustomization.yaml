@@ -5,6 +5,7 @@ kind: Kustomization
 resources:
   - ../../base/coordinator
   - ../../base/store
+  - tolerations.yaml
 configMapGenerator:
   - name: parameters
     literals:
@@ -37,6 +38,10 @@ patches:
       kind: StatefulSet
       metadata: {name: store}
       spec: {template: {spec: {containers: [{name: store, env: [{name: ASHLAR_LOG_RESERVE, $patch: delete}]}]}}}
+replacements:
+  - source: {kind: Deployment, name: archiver, fieldPath: spec.template.spec.tolerations}
+    targets:
+      - {select: {kind: PodTemplate}, fieldPaths: [template.spec.tolerations], options: {create: true}}
 # The overlay's `images:` then sets the version of all workloads.
 images:
   - {name: set, newName: ashlar/store}

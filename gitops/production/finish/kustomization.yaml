@@ -4,4 +4,5 @@ kind: Kustomization
 resources:
   - values.yaml
   - certificate.yaml
+  - pods.yaml
   - markers.yaml

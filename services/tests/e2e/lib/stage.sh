@@ -34,6 +34,7 @@ kind_up() {
 without_policies() {
   local file
   for file in "$(deployed)"/gitops/{base,environments/automatic}/*/network.yaml; do echo '# No NetworkPolicy on kind.' > "$file"; done
+  sed -i '/^# Nobody reaches the Job/,$d' "$(deployed)/gitops/components/backup/backup.yaml"
 }
 
 kind_retag() { # IMAGE FROM TO [VARIABLE=VALUE]

@@ -57,6 +57,23 @@ class AlertsTest {
             """);
     }
 
+    /** A Job is scheduled at second 60. Regression: a pod that lacked its Secret went unnoticed for two days. */
+    @ParameterizedTest
+    @CsvSource({
+        "the first pod cannot start, stale,      0x50,      1",
+        "admission refuses the pod,  1x50,       stale,     1",
+        "a long backup runs,         1x50,       1x50,      0",
+        "the backup has succeeded,   1x5 300x45, 1x5 0x45,  0",
+    })
+    void backupThatCannotStart(String scenario, String succeeded, String running, int alerts) throws Exception {
+        assertFires("AshlarBackupFailed", alerts, "1m", "45m", """
+              - {series: 'kube_cronjob_created{namespace="n", cronjob="backup"}', values: '0x50'}
+              - {series: 'kube_cronjob_status_last_schedule_time{namespace="n", cronjob="backup"}', values: '60x50'}
+              - {series: 'kube_cronjob_status_last_successful_time{namespace="n", cronjob="backup"}', values: '%s'}
+              - {series: 'kube_pod_status_phase{namespace="n", pod="backup-1-a", phase="Running"}', values: '%s'}
+            """.formatted(succeeded, running));
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 1+60x9, 0", "1, 1 stale, 1", "1, 0x9, 1", "0, stale, 0"})
     void archiverThatTheStoresExpectIsMissing(int reserve, String end, int alerts) throws Exception {

@@ -143,6 +143,43 @@ class ChartTest {
     }
 
     @Test
+    void onePlaceReachesAllPodsAndAServiceTakesPrecedence() throws Exception {
+        Rendering rendered = helm("""
+                pods:
+                  labels: {team: a, app.kubernetes.io/name: other}
+                  annotations: {inject: true}
+                  nodeSelector: {pool: storage}
+                  tolerations: [{key: storage, operator: Exists}]
+                  priorityClassName: high
+                coordinator: {podAnnotations: {inject: false}, tolerations: [{key: own}], priorityClassName: higher}
+                backup: {enabled: true, s3: {enabled: true}, continuous: {enabled: true}}
+                restore: {enabled: true}
+                """);
+
+        for (String id : List.of("StatefulSet/store", "CronJob/backup", "Job/restore", "Deployment/archiver")) {
+            assertThat(rendered.only(id).findValue("template").toString().replace('"', '\''))
+                    .contains("'team':'a'", "'inject':'true'", "'pool':'storage'", "'key':'storage'", "'high'")
+                    .doesNotContain("other");
+        }
+        assertThat(rendered.only("StatefulSet/coordinator").toString().replace('"', '\''))
+                .contains("'inject':'false'", "'key':'storage'", "'key':'own'", "'higher'")
+                .containsOnlyOnce("'team'");
+    }
+
+    @Test
+    void separateNodesEqualsItsComponentAndKeepsOtherAffinities() throws Exception {
+        assertSame(helm("{separateNodes: true}"), overlays("overlays/rolling", "separate-nodes", "separate-nodes"));
+
+        Rendering own = helm("""
+                separateNodes: true
+                store: {affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: rack}]}}}
+                """);
+
+        assertThat(own.only("StatefulSet/store").findValue("affinity").findValuesAsText("topologyKey"))
+                .containsExactly("rack", "kubernetes.io/hostname");
+    }
+
+    @Test
     void jobsCanDifferInTheirResources() throws Exception {
         String values = "{backup: {enabled: true, resources: {limits: {memory: 1Gi}}}, restore: {enabled: true, OWN}}";
 
