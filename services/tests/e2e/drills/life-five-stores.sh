@@ -2,7 +2,7 @@
 # `replicas:` adds two stores, whose claims grow to the size of the others.
 in_production || return 0
 stage_begin
-edit kustomization.yaml 's|name: store, count: 3|name: store, count: 5|'
+kustomize_edit set replicas store=5
 push "Five stores"
 eventually 300 "store-4 is ready" pod_ready store-4
 eventually 120 "the new claims have grown" claims_have_grown

@@ -85,3 +85,10 @@ withdraw_bad_tag() {
   good_tag=''
   becomes_healthy
 }
+
+# For drills that use Argo CD's command line, or a feature of the test cluster.
+on_test_cluster() { [[ -n $own_cluster && -n $own_argocd ]] || { not_run "it needs the cluster and Argo CD of TEST_TOOLS"; return 1; }; }
+argocd_cli() { "$TEST_TOOLS/argocd/argocd" cli "$@"; }
+
+apply_bootstrap() { k apply --server-side --force-conflicts -k "$(overlay_file bootstrap)" > /dev/null; }
+claim_uids() { kn get pvc -o 'jsonpath={.items[*].metadata.uid}'; }

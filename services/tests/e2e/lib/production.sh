@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # sourced by ../run
 # ENVIRONMENT=production: the installation of docs/operations/install.md, in a repository of its own and in another
-# namespace, with TLS, S3 and the archiver. These functions replace those that know the files of the environments.
+# namespace, with TLS, S3 and the archiver. As in a company, it has labels, the namespace enforces `restricted`, and
+# `kustomize edit` rewrites its file. These functions replace those that know the files of the environments.
 # On a cluster of your own, BASE_URL and BASE_REF name Ashlar's repository, and Argo CD needs the health check.
 
 namespace=kv service_scheme=https
@@ -9,11 +10,21 @@ overlay_file() { echo "$(deployed)/$namespace/$1"; }
 edit() { # FILE SED-SCRIPT: of the overlay, not yet committed
   sed -i "$2" "$(overlay_file "$1")"
 }
-component_on() { edit kustomization.yaml "s|# \(- .*/production/$1?\)|\1|"; }
-component_off() { edit kustomization.yaml "s|^  \(- .*/production/$1?\)|  # \1|"; }
+kustomize_edit() { # ARGUMENT...: likewise
+  local program=(kustomize)
+  command -v kustomize > /dev/null || program=("$(realpath "$TEST_TOOLS/argocd/argocd")" kustomize)
+  (cd "$(overlay_file .)" && "${program[@]}" edit "$@")
+}
+component_entry() { # NAME: below production, or a path below gitops
+  local path=$1
+  [[ $path == */* ]] || path=production/$path
+  sed -n "s|^ *- \(.*\)/production/base|\1/$path|p" "$(overlay_file kustomization.yaml)"
+}
+component_on() { kustomize_edit add component "$(component_entry "$1")"; }
+component_off() { edit kustomization.yaml "\|^ *- .*/$1?|d"; } # Kustomize has no command for this
 
-set_version() { edit kustomization.yaml "\|name: ashlar/$1,|s|newTag: '.*'|newTag: '$2'|"; }
-current_version() { sed -n "s|.*name: ashlar/$1,.*newTag: '\(.*\)'.*|\1|p" "$(overlay_file kustomization.yaml)"; }
+set_version() { kustomize_edit set image "ashlar/$1=$REGISTRY/ashlar/$1:$2"; }
+current_version() { sed -n "\|^- name: ashlar/$1\$|,/newTag/s|^  newTag: ||p" "$(overlay_file kustomization.yaml)" | tr -d "\"'"; }
 rollout_setting() { edit settings.yaml "/rollout-$1:/d; s|^  annotations:|&\n    ashlar.dev/rollout-$1: '$2'|"; }
 rollout() { (cd "$(deployed)" && ENVIRONMENT='' OVERLAY=$namespace "$repository/bin/rollout" "$@") 2>&1; }
 application_of() { echo "$namespace"; }
@@ -33,17 +44,30 @@ publish_base() {
   export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=url.$url.insteadOf GIT_CONFIG_VALUE_0=$BASE_URL
 }
 
+make_overlay() { # COMPONENT...
+  (cd "$(deployed)" && NAMESPACE=$namespace REPO_URL=$GIT_URL BASE_URL=${BASE_URL:-} BASE_REF=${BASE_REF:-} TAG=$built_version \
+    "$repository/gitops/production/make-overlay" "$namespace" "$REGISTRY" "$@")
+}
+
+# The overlay, not yet committed.
+write_overlay() {
+  make_overlay tls s3 archiver
+  edit kustomization.yaml 's|^configMapGenerator:|&\n  - {name: settings, literals: [ASHLAR_ELECTION_MS=1500]}|'
+  edit settings.yaml 's|env: \[\].*|envFrom: [{configMapRef: {name: settings}}]|'
+  edit pods.yaml 's|labels: {}|labels: {team: storage}|'
+  kustomize_edit add label --without-selector app.kubernetes.io/part-of:ashlar team:storage
+}
+
 deploy_up() {
   local -x NAMESPACE=$namespace
   [ -z "$own_argocd" ] || publish_base
   [ -z "$own_cluster" ] || k label nodes --all topology.kubernetes.io/zone- > /dev/null
   new_repository "$(deployed)" "$GIT_PUSH_URL"
-  (cd "$(deployed)" && REPO_URL=$GIT_URL BASE_URL=${BASE_URL:-} BASE_REF=${BASE_REF:-} TAG=$built_version \
-    "$repository/gitops/production/make-overlay" "$namespace" "$REGISTRY" tls s3 archiver)
-  edit kustomization.yaml 's|^configMapGenerator:|&\n  - {name: settings, literals: [ASHLAR_ELECTION_MS=1500]}|'
-  edit settings.yaml 's|env: \[\].*|envFrom: [{configMapRef: {name: settings}}]|'
+  write_overlay
   prepare_automatic
   push "Install Ashlar"
+  k get namespace "$namespace" > /dev/null 2>&1 || k create namespace "$namespace" > /dev/null
+  k label namespace "$namespace" --overwrite pod-security.kubernetes.io/enforce=restricted > /dev/null
   deploy_began=$(now_ms)
   k apply --server-side -k "$(overlay_file bootstrap)" > /dev/null
   gitops/components/auth/make-tokens "$work/auth" admin:admin 2> "$work/tokens" | sh > /dev/null
