@@ -118,9 +118,8 @@ class OverlayToolsTest {
                 Files.readString(user.file("../mine/kv/bootstrap/kustomization.yaml")))) {
             String after = before;
             for (JsonNode expression : manager.path("matchStrings")) {
-                after = Pattern.compile(expression.asText())
-                        .matcher(after)
-                        .replaceAll(match -> match.group().replace(match.group("currentValue"), "2.0.0"));
+                after = Pattern.compile(expression.asText()).matcher(after).replaceAll(match -> match.group()
+                        .replace(match.group("currentValue"), "2.0.0"));
             }
 
             assertThat(after).contains("?ref=v2.0.0").isEqualTo(before.replace("1.0.0", "2.0.0"));
@@ -185,7 +184,9 @@ class OverlayToolsTest {
 
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(user.file("backup-token")));
         assertThat(said).contains("ashlar-auth", "=tokens.json", "=peer-token", "=backup-token");
-        assertThat(YAML.readTree(user.file("tokens.json").toFile()).at("/tokens/1").toString())
+        assertThat(YAML.readTree(user.file("tokens.json").toFile())
+                        .at("/tokens/1")
+                        .toString())
                 .contains(HexFormat.of().formatHex(hash), "{\"role\":\"admin\"}");
     }
 

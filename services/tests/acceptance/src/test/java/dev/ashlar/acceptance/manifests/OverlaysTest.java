@@ -30,8 +30,8 @@ class OverlaysTest {
     private static final Path ROOT = ManifestDriftTest.repositoryRoot();
 
     /** The components that the manual lets users name in {@code overlays/current}. */
-    private static final List<String> OF_COORDINATORS =
-            List.of("tls", "tls/cert-manager", "pull-secret", "storage-class", "openshift", "cluster-domain");
+    private static final List<String> OF_COORDINATORS = List.of(
+            "tls", "tls/cert-manager", "pull-secret", "storage-class", "openshift", "separate-nodes", "cluster-domain");
 
     private static final List<String> OF_STORES = List.of(
             "recover",
@@ -40,6 +40,7 @@ class OverlaysTest {
             "pull-secret",
             "storage-class",
             "openshift",
+            "separate-nodes",
             "cluster-domain",
             "api-server-port",
             "etcd",
