@@ -56,8 +56,7 @@ follow_rollout 'switch stopped'
 follow_rollout verify-backup
 said "verified $file with [0-9]+ keys, made at 20"
 printed=$(grep '^  kubectl .* delete pvc ' "$work/said") || die "no claims are named: $(cat "$work/said")"
-follow_runbook 'delete pvc'
-eval "$printed --ignore-not-found" > /dev/null # the claims of further stores
+eval "$printed" > /dev/null
 [ "$(kn get pvc -o name)" = persistentvolumeclaim/backup ] || die "the claims that are left: $(kn get pvc -o name)"
 follow_rollout 'switch recovery'
 becomes_healthy
