@@ -1,14 +1,20 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -19,7 +25,6 @@ import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.error.UnreachableException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.Java21;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
@@ -27,11 +32,14 @@ import dev.ashlar.client.http.Problem;
 import dev.ashlar.client.http.Utf8;
 
 /**
- * A client of a cluster (the package says how it works). Calls block; threads may share it.
+ * A client of an Ashlar cluster. Create one for the application by {@link #builder}, and share it: this class is thread-safe.
  *
- * <p>Every call may throw {@link AshlarException} with a stable code: nothing was done then, unless it is an
- * {@link UnknownOutcomeException}. {@link UnreachableException}: nobody could be asked. A thread that is interrupted in
- * a call gets {@code interrupted} (or an unknown outcome), and stays interrupted.
+ * <p>Calls block, and are retried until the {@linkplain AshlarClientBuilder#timeout timeout}. A call that fails throws an
+ * {@link AshlarException} with a stable code. It has then changed nothing, unless the exception is an
+ * {@link UnknownOutcomeException}. If no store can be reached, the exception is an {@link UnreachableException}. An interrupt ends a
+ * call with the code {@code interrupted} or an unknown outcome, and leaves the thread interrupted.
+ *
+ * <p>{@link #election}, {@link #register} and {@link #cache} return at once, and work in the background until they are closed.
  */
 public final class AshlarClient implements AutoCloseable {
     static final String TEXT = "text/plain;charset=UTF-8";
@@ -39,31 +47,45 @@ public final class AshlarClient implements AutoCloseable {
     private final Sender sender;
     private final Locks locks;
     private final Leases leases;
+    private final Set<Supervisor> recipes = ConcurrentHashMap.newKeySet();
+
+    /** Guarded by {@link #recipes}. */
+    private boolean closed;
 
     AshlarClient(Sender sender) {
         this.sender = sender;
         this.leases = new Leases(sender);
-        this.locks = new Locks(sender, sender.connection().timeout());
+        this.locks = new Locks(sender, leases);
     }
 
+    /** Returns a new builder. */
     public static AshlarClientBuilder builder() {
         return new AshlarClientBuilder();
     }
 
     /**
-     * Makes a call on a thread of its own: {@code client.async(it -> it.get("a")).thenAccept(…)}. The thread is virtual
-     * from Java 21 on. What the call throws is the cause of the {@link java.util.concurrent.CompletionException}.
+     * Runs a call on a thread of its own, as in {@code client.async(it -> it.get("a"))}. From Java 21 on, the thread is virtual.
+     *
+     * @return a future that completes with the result or the exception of the call
      */
     public <T> CompletableFuture<T> async(Function<AshlarClient, T> call) {
         return CompletableFuture.supplyAsync(() -> call.apply(this), task -> Java21.start("ashlar-async", task));
     }
 
-    /** The key, linearizable; empty when there is no such key. */
+    /**
+     * Reads a key. The read is linearizable: it sees every write that was acknowledged before it began.
+     *
+     * @return the entry, or empty if the key does not exist
+     */
     public Optional<Entry> get(String key) {
         return get(key, Consistency.LINEARIZABLE);
     }
 
-    /** The key as fresh as is asked for. */
+    /**
+     * Reads a key with the given consistency.
+     *
+     * @return the entry, or empty if the key does not exist
+     */
     public Optional<Entry> get(String key, Consistency consistency) {
         Map<String, String> query = new LinkedHashMap<>();
         if (consistency instanceof Consistency.Stale stale) {
@@ -75,13 +97,13 @@ public final class AshlarClient implements AutoCloseable {
         if (Problem.isNotFound(response)) {
             return Optional.empty();
         }
-        succeeded(response);
-        return Optional.of(new Entry(key, response.body(), response.revision(), response.header("Content-Type")));
+        return Optional.of(entry(key, succeeded(response)));
     }
 
     /**
-     * What is left of the time to live of a key: at least so long it stays. Empty when it has none, there is no such
-     * key, or the stores are of a version that does not tell.
+     * Reads the remaining time to live of a key. The key does not expire sooner.
+     *
+     * @return the time, or empty if the key does not exist or does not expire
      */
     public Optional<Duration> timeToLive(String key) {
         Answer response = sender.read(Call.get(Paths.key(key)), key);
@@ -92,18 +114,36 @@ public final class AshlarClient implements AutoCloseable {
         return leftMs.matches("\\d{1,18}") ? Optional.of(Duration.ofMillis(Long.parseLong(leftMs))) : Optional.empty();
     }
 
-    /** Writes a text, as UTF-8. */
+    /** Writes a text in UTF-8, with the content type {@code text/plain}. */
     public Written put(String key, String text) {
-        return put(key, Utf8.bytes(text), WriteOptions.NONE.contentType(TEXT));
+        return put(key, text, WriteOptions.NONE);
     }
 
-    /** Writes up to 1 MiB. */
+    /**
+     * Writes a text in UTF-8, with options. The content type is {@code text/plain} unless the options have another, or a lease.
+     *
+     * @throws PreconditionFailedException if the condition of the options does not hold
+     * @since 0.6.0
+     */
+    public Written put(String key, String text, WriteOptions options) {
+        boolean isPlain = options.contentType().isEmpty() && options.lease().isEmpty();
+        return put(key, Utf8.bytes(text), isPlain ? options.contentType(TEXT) : options);
+    }
+
+    /** Writes a value of up to 1 MiB. */
     public Written put(String key, byte[] value) {
         return put(key, value, WriteOptions.NONE);
     }
 
-    /** Writes on terms; throws {@link PreconditionFailedException} with the present revision when they do not hold. */
+    /**
+     * Writes a value of up to 1 MiB, with options.
+     *
+     * @throws PreconditionFailedException if the condition of the options does not hold
+     */
     public Written put(String key, byte[] value, WriteOptions options) {
+        if (isFencedByKey(options)) {
+            return new KeyFence(sender, options).put(key, value);
+        }
         if (options.lease().isPresent()) {
             return leases.put(key, value, options);
         }
@@ -121,17 +161,26 @@ public final class AshlarClient implements AutoCloseable {
                 done.has("shard") ? done.path("shard").asInt() : sender.shardOf(key));
     }
 
-    /** Deletes a key; the revision of the deletion, or empty when there was no such key. */
+    /**
+     * Deletes a key.
+     *
+     * @return the revision of the deletion, or empty if the key did not exist
+     */
     public OptionalLong delete(String key) {
         return delete(key, WriteOptions.NONE);
     }
 
     /**
-     * Deletes a key on terms; throws {@link PreconditionFailedException} with the present revision when they do not
-     * hold.
+     * Deletes a key, with options.
+     *
+     * @return the revision of the deletion, or empty if the key did not exist
+     * @throws PreconditionFailedException if the condition of the options does not hold
      */
     public OptionalLong delete(String key, WriteOptions options) {
         Map<String, String> headers = options.headers("delete", true, false);
+        if (isFencedByKey(options)) {
+            return new KeyFence(sender, options).delete(key);
+        }
         Answer response = sender.write(new Call("DELETE", Paths.key(key), headers, Optional.empty()), key);
         if (Problem.isNotFound(response)) {
             return OptionalLong.empty();
@@ -140,7 +189,7 @@ public final class AshlarClient implements AutoCloseable {
         return OptionalLong.of(revision.matches("\\d{1,18}") ? Long.parseLong(revision) : 0);
     }
 
-    /** Entries in the order of their keys, fetched page by page as the stream is read. For one thread. */
+    /** Lists entries in the order of their keys. The stream fetches one page at a time, so a long list is no snapshot. */
     public Stream<Entry> scan(Scan scan) {
         return StreamSupport.stream(
                 new Pages(cursor ->
@@ -148,7 +197,7 @@ public final class AshlarClient implements AutoCloseable {
                 false);
     }
 
-    /** Deletes every key that begins with this prefix, which is not empty. */
+    /** Deletes every key that begins with a prefix, which must not be empty. */
     public RangeDeleted deletePrefix(String prefix) {
         Map<String, String> headers = WriteOptions.NONE.headers("deletePrefix", false, false);
         JsonValue done = JsonValue.of(succeeded(sender.send(
@@ -157,66 +206,199 @@ public final class AshlarClient implements AutoCloseable {
                 done.path("deleted").asLong(), done.path("atomic").asBoolean());
     }
 
-    /** Runs a transaction. That a compare did not hold is a result, not an exception. */
+    /** Runs a transaction. A comparison that does not hold is a {@linkplain TxnResult#succeeded result}, not an exception. */
     public TxnResult txn(Txn txn) {
         return txn(txn, WriteOptions.NONE);
     }
 
-    /** The same, fenced or under an idempotency key of the caller's. */
+    /** Runs a transaction with a fence or an idempotency key. */
     public TxnResult txn(Txn txn, WriteOptions options) {
         Map<String, String> headers = options.headers("a transaction", false, false);
-        headers.putAll(Sender.JSON);
-        byte[] body = Utf8.bytes(JsonValue.line(txn.json()));
-        return result(JsonValue.of(
-                succeeded(sender.send(new Call("POST", "/v1/txn", headers, Optional.of(body)), txn.key()))));
+        String key = txn.key();
+        return isFencedByKey(options)
+                ? new KeyFence(sender, options).txn(txn)
+                : Txn.result(succeeded(sender.send(txn.call(headers), key)));
+    }
+
+    private boolean isFencedByKey(WriteOptions options) {
+        return options.fence().isPresent() && leases.areServed();
     }
 
     /**
-     * Acquires a lock for 1 s to 1 h; waits for it up to {@code wait}, empty when another holds it all the time. An
-     * outcome that is unknown may leave it held until its time runs out.
+     * Returns the latest changes of a key of {@code /v1/kv}, newest first. The history reaches back at most one hour, and a
+     * response ends early at 2 MiB of values.
+     *
+     * @param limit the most changes to return, from 1 to 100
+     * @since 0.6.0
+     */
+    public List<HistoryItem> history(String key, int limit) {
+        Call call = Call.get("/v1/history" + Paths.query(Map.of("key", key, "limit", Integer.toString(limit))));
+        List<HistoryItem> items = new ArrayList<>();
+        for (JsonValue item : JsonValue.of(succeeded(sender.send(call, key))).path("items")) {
+            items.add(new HistoryItem(
+                    item.path("revision").asLong(),
+                    Instant.ofEpochMilli(item.path("at_ms").asLong()),
+                    item.path("event").asText().equals("put")
+                            ? Optional.of(Pages.entry(key, item))
+                            : Optional.empty()));
+        }
+        return List.copyOf(items);
+    }
+
+    /**
+     * Acquires a lock, and waits for it if necessary. After an unknown outcome the lock may stay held until its TTL ends.
+     *
+     * <p>In a keyspace the lock is the key {@code name + ".lock"} with a lease, and so appears in lists and watches.
+     *
+     * @param ttl how long the lock is held without a renewal, from 1 s to 1 hour
+     * @param wait how long to wait for the lock
+     * @return the lock, or empty if another owner held it for the whole wait
      */
     public Optional<HeldLock> lock(String name, Duration ttl, Duration wait) {
         return locks.acquire(name, UUID.randomUUID().toString(), false, ttl, wait);
     }
 
     /**
-     * The same by a named owner, who gets it again, under the same token, while holding it: to be told apart by the
-     * caller.
+     * Acquires a lock for a named owner, as {@link #lock(String, Duration, Duration)} does for a random one. An owner that already
+     * holds the lock gets it again with the same fencing token, and in a keyspace also with the same TTL. So callers that must exclude
+     * each other need different owners.
      */
     public Optional<HeldLock> lock(String name, String owner, Duration ttl, Duration wait) {
         return locks.acquire(name, owner, true, ttl, wait);
     }
 
-    /** Who holds a lock now, linearizable; empty when nobody does. */
+    /**
+     * Reads the holder of a lock. The read is linearizable.
+     *
+     * @return the holder, or empty if the lock is free
+     */
     public Optional<LockHolder> lockHolder(String name) {
         return locks.holder(name);
     }
 
-    /** The leases of this client's {@linkplain AshlarClientBuilder#keyspace keyspace}. */
+    /**
+     * Joins an election without a listener; see {@link #election(String, String, Duration, Election.Listener)}.
+     *
+     * @since 0.6.0
+     */
+    public Election election(String name, String candidate, Duration ttl) {
+        return election(name, candidate, ttl, Election.NO_LISTENER);
+    }
+
+    /**
+     * Joins an election, and campaigns in the background until the election or this client is closed.
+     *
+     * @param name the name of the election, and of its {@linkplain #lock(String, Duration, Duration) lock}
+     * @param candidate what {@link Election#leader} reports while this candidate leads, such as the name of the pod
+     * @param ttl how long a leader that has died keeps the others waiting, from 1 s to 1 hour. To outlast the failure of a store,
+     *     use 6 s or more
+     * @throws AshlarException if an argument is not valid
+     * @since 0.6.0
+     */
+    public Election election(String name, String candidate, Duration ttl, Election.Listener listener) {
+        Supervisor supervisor = new Supervisor("election " + name, recipes);
+        Election election = new Election(locks, supervisor, name, candidate, ttl, Objects.requireNonNull(listener));
+        start(supervisor, election::campaign);
+        return election;
+    }
+
+    /**
+     * Writes a key in the background, and keeps it until the registration or this client is closed.
+     *
+     * @param ttl how long the key outlives a process that has died, from 1 s to 1 hour
+     * @throws AshlarException if an argument is not valid
+     * @since 0.6.0
+     */
+    public Registration register(String key, String value, Duration ttl) {
+        Supervisor supervisor = new Supervisor("registration of " + key, recipes);
+        Registration registration = new Registration(sender, leases, supervisor, key, value, ttl);
+        start(supervisor, registration::register);
+        return registration;
+    }
+
+    /**
+     * Starts a cache without a listener; see {@link #cache(String, Consumer)}.
+     *
+     * @since 0.6.0
+     */
+    public PrefixCache cache(String prefix) {
+        return cache(prefix, view -> {});
+    }
+
+    /**
+     * Loads the keys below a prefix in the background, and follows their changes until the cache or this client is closed.
+     *
+     * @param listener receives the first view, and each later one in which a key or a value differs. It runs on the cache's
+     *     thread, so the view does not advance meanwhile. An exception that it throws is logged
+     * @since 0.6.0
+     */
+    public PrefixCache cache(String prefix, Consumer<? super SortedMap<String, Entry>> listener) {
+        Supervisor supervisor = new Supervisor("cache of " + Objects.requireNonNull(prefix), recipes);
+        PrefixCache cache = new PrefixCache(
+                this, supervisor, prefix, sender.connection().timeout(), Objects.requireNonNull(listener));
+        start(supervisor, cache::follow);
+        return cache;
+    }
+
+    private void start(Supervisor supervisor, Supervisor.Task task) {
+        synchronized (recipes) {
+            if (closed) {
+                throw new IllegalStateException("the client is closed");
+            }
+            supervisor.start(task);
+        }
+    }
+
+    /** Returns the leases of this client's {@linkplain AshlarClientBuilder#keyspace keyspace}. */
     public Leases leases() {
         return leases;
     }
 
     /**
-     * Tells every change below a prefix (every change when it is empty) from now on: it returns when a store has opened
-     * it, so what is listed afterwards and what it tells leave no gap. Throws {@link UnreachableException} when no
-     * store opens it within twice the timeout. To be closed.
+     * Watches the keys below a prefix, or all keys if the prefix is empty. This method returns when a store has opened the watch, so a
+     * later list and the watch leave no gap. The caller must close the watch.
+     *
+     * @throws UnreachableException if no store opens the watch within twice the timeout
+     * @see #cache(String)
      */
     public Watch watch(String prefix) {
         return watch(prefix, "");
     }
 
-    /** The same from after a cursor. It returns at once: what changes until a store has opened it is told, too. */
+    /** Resumes a watch after a {@linkplain Watch#cursor cursor}. This method returns at once, unless the cursor is empty. */
     public Watch watch(String prefix, String cursor) {
-        Map<String, String> query = new LinkedHashMap<>();
-        if (!prefix.isEmpty()) {
-            query.put("prefix", prefix);
-        }
+        return watch(prefix.isEmpty() ? Map.of() : Map.of("prefix", prefix), cursor);
+    }
+
+    /**
+     * Watches one key, as {@link #watch(String)} does a prefix.
+     *
+     * @since 0.6.0
+     */
+    public Watch watchKey(String key) {
+        return watchKey(key, "");
+    }
+
+    /**
+     * Resumes the watch of one key, as {@link #watch(String, String)} does that of a prefix.
+     *
+     * @since 0.6.0
+     */
+    public Watch watchKey(String key, String cursor) {
+        return watch(Map.of("key", key), cursor);
+    }
+
+    private Watch watch(Map<String, String> keys, String cursor) {
+        Map<String, String> query = new LinkedHashMap<>(keys);
         if (!cursor.isEmpty()) {
             query.put("from", cursor);
         }
-        Watch watch = new Watch(new EventStream(sender.connection(), "/v1/watch" + Paths.query(query)), cursor);
+        Watch watch = new Watch(sender.events("/v1/watch" + Paths.query(query)), cursor);
         return cursor.isEmpty() ? watch.awaitBegin(sender.connection().timeout().multipliedBy(2)) : watch;
+    }
+
+    static Entry entry(String key, Answer read) {
+        return new Entry(key, read.body(), read.revision(), read.header("Content-Type"));
     }
 
     static Answer succeeded(Answer response) {
@@ -226,37 +408,22 @@ public final class AshlarClient implements AutoCloseable {
         return response;
     }
 
-    private static TxnResult result(JsonValue done) {
-        List<TxnResult.Step> steps = new ArrayList<>();
-        for (JsonValue step : done.path("results")) {
-            String key = step.path("key").asText();
-            long revision = step.path("revision").asLong();
-            steps.add(
-                    switch (step.path("op").asText()) {
-                        case "put" ->
-                            new TxnResult.Put(
-                                    key, revision, step.path("created").asBoolean());
-                        case "delete" ->
-                            new TxnResult.Deleted(
-                                    key,
-                                    step.path("deleted").asBoolean()
-                                            ? OptionalLong.of(revision)
-                                            : OptionalLong.empty());
-                        default ->
-                            new TxnResult.Got(
-                                    key,
-                                    step.path("found").asBoolean() ? Optional.of(Pages.entry(step)) : Optional.empty());
-                    });
-        }
-        return new TxnResult(
-                done.path("succeeded").asBoolean(),
-                List.copyOf(steps),
-                done.path("revision").asLong());
-    }
-
-    /** Aborts the requests in flight. Watches, locks and leases must be closed separately. */
+    /**
+     * Closes this client with its elections, registrations and caches. Watches, locks and leases must be closed separately.
+     *
+     * <p>When the last watch is closed too, the client aborts its requests in flight, and ends its threads and connections. Before
+     * Java 21 the JDK cannot do that: requests then end by their timeout, and one thread with its idle connections ends at a later
+     * garbage collection.
+     */
     @Override
     public void close() {
+        List<Supervisor> open;
+        synchronized (recipes) {
+            closed = true;
+            open = List.copyOf(recipes);
+        }
+        open.forEach(Supervisor::stop);
+        open.forEach(Supervisor::close);
         sender.close();
     }
 }

@@ -1,17 +1,22 @@
 package dev.ashlar.client;
 
+import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
+import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Endpoints;
+import dev.ashlar.client.http.SharedHttp;
 import dev.ashlar.client.http.Tls;
 import dev.ashlar.client.http.TokenFile;
+import dev.ashlar.common.error.ErrorCode;
 
-/** How a client reaches its cluster. One thread. */
+/** A builder of {@link AshlarClient}s. This class is not thread-safe. */
+@SuppressWarnings("InvalidBlockTag") // Javadoc allows @hidden on methods.
 public final class AshlarClientBuilder {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -22,6 +27,7 @@ public final class AshlarClientBuilder {
     private Duration timeout = TIMEOUT;
     private Optional<Connection> connection = Optional.empty();
     private Optional<String> keyspace = Optional.empty();
+    private Optional<HttpClient> httpClient = Optional.empty();
     private boolean toLeaders = true;
     private boolean patient = true;
     private boolean brief;
@@ -29,93 +35,124 @@ public final class AshlarClientBuilder {
 
     AshlarClientBuilder() {}
 
-    /** Base URLs of stores, or of what stands before them, separated by commas; at most 32. */
+    /** Sets the base URLs of up to 32 stores or proxies, separated by commas. The default is {@code http://127.0.0.1:8080}. */
     public AshlarClientBuilder endpoints(String list) {
         endpoints = list;
         return this;
     }
 
-    /** The bearer token. */
+    /** Sets the bearer token. */
     public AshlarClientBuilder token(String secret) {
         token = Optional.of(secret);
         return this;
     }
 
-    /** Trusts the certificates of this PEM file alone, for https. */
+    /** Trusts only the CA certificates of this PEM file for HTTPS. */
     public AshlarClientBuilder authority(Path pem) {
         return trust(Tls.trusting(pem.toString()));
     }
 
-    /** The CAs to trust for https, and the client's certificate. */
+    /** Sets the CAs to trust for HTTPS, and the client's certificate. */
     public AshlarClientBuilder trust(SSLContext context) {
         trust = Optional.of(context);
         return this;
     }
 
-    /** How long a call tries in all; 15 s by itself. The wait for a lock comes on top. */
+    /** Sets how long a call is retried in all. The default is 15 s. The wait for a lock does not count. */
     public AshlarClientBuilder timeout(Duration limit) {
-        timeout = limit;
+        timeout = limit.compareTo(Locks.FOREVER) > 0 ? Locks.FOREVER : limit;
         return this;
     }
 
-    /** All of the above at once. */
+    /**
+     * Sets the endpoints, the token, the trust and the timeout at once.
+     *
+     * @hidden for the command line
+     */
     public AshlarClientBuilder connection(Connection ready) {
         connection = Optional.of(ready);
         return this;
     }
 
-    /** A file with the bearer token, in place of {@link #token}. The client rereads it, so the token can be rotated. */
+    /** Reads the bearer token from a file, in place of {@link #token}. The client rereads the file, so the token can be rotated. */
     public AshlarClientBuilder tokenFile(Path file) {
         tokenFile = Optional.of(file);
         return this;
     }
 
     /**
-     * The keyspace that has the keys; without it, the client uses those of {@code /v1/kv}. A keyspace other than {@code default} of
-     * a cluster with one shard refuses times to live, and every keyspace refuses locks.
+     * Sets the keyspace of all calls. By default the client uses the keys of {@code /v1/kv}. A keyspace has {@link Leases} in place of
+     * times to live, and no {@linkplain AshlarClient#history history}. The exception is {@code default} in a cluster with one shard,
+     * which has the keys and the locks of {@code /v1/kv}.
      */
     public AshlarClientBuilder keyspace(String name) {
         keyspace = Optional.of(name);
         return this;
     }
 
-    /**
-     * Whether leaders are asked directly, when they can be reached; true by default. Costs a request for the shard map.
-     */
+    /** Sets whether requests go directly to the leaders of their shards, when those can be reached. The default is true. */
     public AshlarClientBuilder toLeaders(boolean directly) {
         toLeaders = directly;
         return this;
     }
 
-    /** Whether a call goes on to its timeout also while nobody can be reached; true by itself. */
+    /**
+     * Sets whether a call is retried while no store can be reached. The default is true.
+     *
+     * @hidden for the command line
+     */
     public AshlarClientBuilder patient(boolean untilTimeout) {
         patient = untilTimeout;
         return this;
     }
 
-    /** For a process that makes a few calls and ends ({@link ApiClient#brief}); false by itself. Never patient. */
+    /**
+     * Opens a connection for each call, which starts faster, and does not retry while no store can be reached.
+     *
+     * @hidden for the command line
+     */
     public AshlarClientBuilder brief(boolean fewCalls) {
         brief = fewCalls;
         return this;
     }
 
     /**
-     * Whether puts and deletions that threads make at the same moment share requests; true by itself. With 256 threads
-     * that takes about half the CPU time of the stores and a third of the client's for each write; with up to 16 it made
-     * no difference that could be measured.
+     * Sets whether concurrent puts and deletions may share requests. The default is true. With hundreds of writing threads, batching
+     * halves the CPU time of the stores.
      */
     public AshlarClientBuilder gather(boolean together) {
         gather = together;
         return this;
     }
 
-    /** A client, to be closed. Asks nobody yet. */
+    /**
+     * Sends all requests through the application's HTTP client, such as one that records metrics or traces. That client's own TLS,
+     * proxy and connect timeout apply, so it excludes {@link #authority} and {@link #trust}. {@link AshlarClient#close} leaves it open.
+     *
+     * @since 0.6.0
+     */
+    public AshlarClientBuilder httpClient(HttpClient client) {
+        httpClient = Optional.of(client);
+        return this;
+    }
+
+    /**
+     * Returns a new client, which the caller must close. This method sends no request.
+     *
+     * @throws AshlarException if the options are not valid, or the token file cannot be read
+     */
     public AshlarClient build() {
         Connection given =
                 connection.orElseGet(() -> new Connection(Endpoints.parse(endpoints), token, trust, timeout));
         Connection scoped = keyspace.map(given::in).orElse(given);
         Connection made = tokenFile.map(TokenFile::open).map(scoped::with).orElse(scoped);
-        ApiClient api = brief ? ApiClient.brief(made) : patient ? ApiClient.patient(made) : ApiClient.impatient(made);
-        return new AshlarClient(new Sender(made, api, toLeaders, gather));
+        if (httpClient.isPresent() && made.trust().isPresent()) {
+            throw AshlarException.notSent(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "httpClient excludes authority and trust: give the SSLContext to that HttpClient");
+        }
+        SharedHttp http = new SharedHttp(made, httpClient);
+        ApiClient api = brief ? ApiClient.brief(made) : ApiClient.sharing(http, made, patient);
+        return new AshlarClient(new Sender(http, made, api, toLeaders, gather));
     }
 }

@@ -3,14 +3,14 @@ package dev.ashlar.client;
 import java.util.Optional;
 
 /**
- * A change that a watch tells.
+ * A change that a {@link Watch} has delivered.
  *
- * @param entry what was put; empty for a deletion. Its value is empty when only keys were asked for
- * @param revision of the change, growing within the shard
- * @param cursor a watch from here tells what came after this change, at any store
+ * @param entry the entry that was put, or empty for a deletion
+ * @param revision the revision of the change, which never decreases within a shard
+ * @param cursor the cursor from which a new watch delivers the changes after this one
  */
 public record Change(String key, Optional<Entry> entry, long revision, int shard, String cursor) {
-    /** Whether the key was deleted, or its time ran out. */
+    /** Returns whether the key was deleted or has expired. */
     public boolean deletion() {
         return entry.isEmpty();
     }

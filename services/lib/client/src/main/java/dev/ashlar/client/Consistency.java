@@ -3,24 +3,24 @@ package dev.ashlar.client;
 import java.time.Duration;
 import java.util.Optional;
 
-/** How fresh a read is. */
+/** The consistency of a read. */
 public sealed interface Consistency {
-    /** It sees every write that was acknowledged before it began. */
+    /** The read sees every write that was acknowledged before it began. */
     Consistency LINEARIZABLE = new Linearizable();
 
-    /** Some earlier state, from any replica, also when no majority can be reached. */
+    /** Returns the consistency of a read from any replica, which may be out of date, but needs no quorum. */
     static Consistency stale() {
         return new Stale(Optional.empty());
     }
 
-    /** The same, refused with {@code stale} by a replica that may be further behind. In whole milliseconds. */
+    /** Like {@link #stale()}, but a replica that may be further behind refuses the read with the code {@code stale}. */
     static Consistency stale(Duration staleness) {
         return new Stale(Optional.of(staleness));
     }
 
-    /** Sees every acknowledged write. */
+    /** The type of {@link #LINEARIZABLE}. */
     record Linearizable() implements Consistency {}
 
-    /** An earlier state, perhaps with a bound. */
+    /** A stale read, with an optional bound. */
     record Stale(Optional<Duration> max) implements Consistency {}
 }

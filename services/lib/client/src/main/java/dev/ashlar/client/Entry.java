@@ -3,19 +3,20 @@ package dev.ashlar.client;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A key as it is stored. Nobody compares entries or changes a value.
+ * A key with its value. The value is not copied: do not modify it. {@code equals} compares the array by identity, so compare keys
+ * and revisions instead.
  *
- * @param value empty when only keys were asked for
- * @param revision of this key's last write: the one for {@link WriteOptions#ifRevision}
+ * @param value the value; empty in a list {@linkplain Scan#withoutValues without values}
+ * @param revision the revision of the key's last write, for {@link WriteOptions#ifRevision}
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Entry(String key, byte[] value, long revision, String contentType) {
-    /** The value as UTF-8. */
+    /** Returns the value, decoded as UTF-8. */
     public String text() {
         return new String(value, StandardCharsets.UTF_8);
     }
 
-    /** All but the value, which may be long or secret: of that only the length. */
+    /** Returns a description with the length of the value, since the value may be long or secret. */
     @Override
     public String toString() {
         return "Entry[key=" + key + ", value=" + value.length + " bytes, revision=" + revision + ", contentType="

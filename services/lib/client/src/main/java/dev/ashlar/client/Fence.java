@@ -2,13 +2,11 @@ package dev.ashlar.client;
 
 import dev.ashlar.client.http.Paths;
 
-/**
- * The proof that a lock is held: its name and the token under which it was acquired. May be handed to another process.
- */
+/** The name of a lock and the fencing token of one hold. Another process can {@linkplain WriteOptions#holding(Fence) write} with it. */
 public record Fence(String lock, long token) {
     private static final String ENCODED = "UTF-8''";
 
-    /** As the header {@code Ashlar-Fencing} has it. A name that headers cannot carry as it is, is percent-encoded. */
+    /** Returns the value of the header {@code Ashlar-Fencing}. A name that is not plain ASCII is percent-encoded. */
     public String header() {
         boolean plain =
                 lock.matches("[!-~]([ -~]*[!-~])?") && !lock.regionMatches(true, 0, ENCODED, 0, ENCODED.length());

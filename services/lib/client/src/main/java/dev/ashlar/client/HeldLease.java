@@ -7,71 +7,80 @@ import dev.ashlar.client.error.AshlarException;
 
 /**
  * A lease that this process has granted or renewed. Its {@linkplain WriteOptions#lease(String) keys} are deleted when it expires
- * or is revoked. A pause of this process can outlast it, so a leader fences its writes by a {@link Txn} that compares the revision
- * of its key. Thread-safe.
+ * or is revoked. {@link Election} and {@link Registration} cover the usual uses of a lease. This class is thread-safe.
  */
 public final class HeldLease implements AutoCloseable {
     private final Leases leases;
     private final String id;
-    private final Duration ttl;
-    private final Renewal renewal;
+    private final Hold hold;
 
-    HeldLease(Leases leases, String id, Duration ttl, long sentNanos) {
+    HeldLease(Leases leases, String id, Hold hold) {
         this.leases = leases;
         this.id = id;
-        this.ttl = ttl;
-        this.renewal = new Renewal(
-                "lease-" + id, ttl, sentNanos, limit -> leases.renew(id, limit).isPresent());
+        this.hold = hold;
     }
 
-    /** The ID in hexadecimal, as etcdctl shows it. */
+    /** Returns the ID in hexadecimal, as etcdctl shows it. */
     public String id() {
         return id;
     }
 
-    /** The granted time to live, which may be longer than the requested one. */
+    /** Returns the granted time to live (TTL), which may be longer than the requested one. */
     public Duration ttl() {
-        return ttl;
+        return hold.ttl();
     }
 
-    /** The time before which the lease does not expire; zero or less when it may have. */
+    /** Returns the time before which the lease does not expire; zero or less if it may have ended. */
     public Duration left() {
-        return renewal.left();
-    }
-
-    /** Restarts the time to live. False when the lease has ended. */
-    public boolean renew() {
-        return renewal.renew();
+        return hold.left();
     }
 
     /**
-     * Renews the lease in the background until it is revoked.
+     * Restarts the TTL.
+     *
+     * @return false if the lease has ended
+     */
+    public boolean renew() {
+        return hold.renew();
+    }
+
+    /**
+     * Renews the lease in the background, after each third of its TTL, until it is revoked.
      *
      * @param lost runs once, on another thread, when the lease has ended or may have
+     * @return this lease
      */
     public HeldLease keep(Runnable lost) {
-        renewal.keep(lost);
+        hold.keep(lost);
         return this;
     }
 
-    /** Reads a key; empty unless it is attached to this lease. This tells who has won an election after an unknown outcome. */
+    /**
+     * Returns why the lease was lost, as {@link HeldLock#lossCause} does for a lock.
+     *
+     * @since 0.6.0
+     */
+    public Optional<AshlarException> lossCause() {
+        return hold.lossCause();
+    }
+
+    /**
+     * Reads a key, which tells after an unknown outcome whether a put with this lease was applied.
+     *
+     * @return the entry, or empty unless the key is attached to this lease
+     */
     public Optional<Entry> get(String key) {
         return leases.attached(id, key);
     }
 
-    /** See {@link Leases#revoke}. */
+    /** Stops the renewals, and ends the lease as {@link Leases#revoke} does. */
     public boolean revoke() {
-        renewal.stop();
-        return leases.revoke(id);
+        return hold.release();
     }
 
-    /** Revokes the lease. If that fails, the lease expires. */
+    /** Revokes the lease, but throws nothing: after a failure the lease expires. */
     @Override
     public void close() {
-        try {
-            revoke();
-        } catch (AshlarException leftToExpire) {
-            // The renewals have stopped.
-        }
+        hold.close();
     }
 }

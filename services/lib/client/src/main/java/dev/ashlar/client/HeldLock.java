@@ -1,102 +1,131 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
+import java.util.Optional;
 
 import dev.ashlar.client.error.AshlarException;
-import dev.ashlar.client.http.LockRequests;
 
 /**
- * A lock that was acquired. It is held until it is released or its time runs out, whichever comes first; {@link #keep} or
- * {@link #renew} make it longer. A pause of this process can always outlast it: give it to the writes
- * that it protects ({@link WriteOptions#holding(HeldLock)}), and they are refused when it has been lost. Threads may
- * share it.
+ * A lock that this process has acquired. It is held until it is released or its time to live (TTL) ends; {@link #keep} and
+ * {@link #renew} restart the TTL.
+ *
+ * <p>A pause of the process can outlast the TTL at any moment. So pass the lock to the writes that it protects, by
+ * {@link WriteOptions#holding(HeldLock)}: the cluster refuses them once the lock is lost. This class is thread-safe.
  */
 public final class HeldLock implements AutoCloseable {
-    private final Locks locks;
     private final Fence fence;
-    private final LockRequests requests;
-    private final Renewal renewal;
-    private final boolean isOwnerShared;
-    private volatile boolean ended;
+    private final String owner;
+    private final Optional<byte[]> keyValue;
+    private final Hold hold;
 
-    HeldLock(Locks locks, Fence fence, LockRequests requests, boolean isOwnerShared, Duration ttl, long sentNanos) {
-        this.locks = locks;
+    /** @param keyValue the value of the lock's key; empty for a lock of {@code /v1/locks} */
+    HeldLock(Fence fence, String owner, Optional<byte[]> keyValue, Hold hold) {
         this.fence = fence;
-        this.requests = requests;
-        this.isOwnerShared = isOwnerShared;
-        this.renewal = new Renewal("lock-" + fence.lock(), ttl, sentNanos, this::renew);
+        this.owner = owner;
+        this.keyValue = keyValue;
+        this.hold = hold;
     }
 
-    private boolean renew(Duration attemptLimit) {
-        if (isStale() || !locks.renew(requests, fence, attemptLimit)) {
-            ended = true;
-            return false;
-        }
-        return true;
-    }
-
-    /** Whether a request could touch the owner's next hold at a store of 0.5.0, which ignores the fence. */
-    private boolean isStale() {
-        return ended || (isOwnerShared && left().compareTo(Duration.ZERO) <= 0);
-    }
-
+    /** Returns the name of the lock. */
     public String name() {
         return fence.lock();
     }
 
-    /** Who holds it: one for each acquisition unless the caller named one. */
+    /** Returns the owner, which is random unless the caller has named one. */
     public String owner() {
-        return requests.owner();
+        return owner;
     }
 
-    /** Larger for every later holder. */
+    /** Returns the fencing token, which is larger for every later holder. */
     public long fencingToken() {
         return fence.token();
     }
 
-    /** The proof that it is held, for writes of this or another process. */
+    /** Returns the name and the fencing token, with which another process can fence its writes. */
     public Fence fence() {
         return fence;
     }
 
-    /** How long it is certainly held yet, by the clock of this process; zero or less when it may have been lost. */
-    public Duration left() {
-        return renewal.left();
+    /**
+     * Returns the key that stands for the lock in a keyspace. Other clients can fence a transaction by comparing the revision of
+     * this key with the fencing token.
+     *
+     * @return the key, or empty for a lock of {@code /v1/locks}
+     * @since 0.6.0
+     */
+    public Optional<String> key() {
+        return keyValue.map(value -> KeyLocks.keyOf(name()));
     }
 
     /**
-     * Begins its time anew. False when it was lost meanwhile, also when nobody else has it now: another may have had
-     * it.
+     * Returns the TTL. In a keyspace it is rounded up to whole seconds, and at least 2 s.
+     *
+     * @since 0.6.0
+     */
+    public Duration ttl() {
+        return hold.ttl();
+    }
+
+    /** Returns the time before which the lock does not expire, by this process's clock; zero or less if it may be lost. */
+    public Duration left() {
+        return hold.left();
+    }
+
+    /**
+     * Restarts the TTL.
+     *
+     * @return false if the lock was lost or released, even if nobody holds it now; for a named owner, also if its TTL has ended
+     *     by this process's clock
+     * @throws AshlarException if the cluster has not decided
      */
     public boolean renew() {
-        return renewal.renew();
+        return hold.renew();
     }
 
     /**
-     * Renews it again and again, on threads of its own, until it is released.
+     * Renews the lock in the background, after each third of its TTL, until it is released.
      *
-     * @param lost runs once, on one of them, when it was lost or may have been: at the latest when its time is over
+     * @param lost runs once, on another thread, when the lock is lost or may be; at the latest when its TTL ends
+     * @return this lock
      */
     public HeldLock keep(Runnable lost) {
-        renewal.keep(lost);
+        hold.keep(lost);
         return this;
     }
 
-    /** Lets it go. False when it was not held any more, or when that cannot be told. */
-    public boolean release() {
-        renewal.stop();
-        boolean released = !isStale() && locks.release(requests, fence, renewal);
-        ended = true;
-        return released;
+    /**
+     * Returns why the lock was lost. The code is {@code lost} if the cluster no longer has this hold, and {@code expired} if no
+     * renewal succeeded in time. In that case {@link Throwable#getCause} is the error of the last renewal, if it had one.
+     *
+     * @return the cause, or empty unless {@link #keep} or {@link #renew} has reported a loss
+     * @since 0.6.0
+     */
+    public Optional<AshlarException> lossCause() {
+        return hold.lossCause();
     }
 
-    /** Releases it; when nobody can be asked, its time ends it, and what was done while it was held is done. */
+    /**
+     * Releases the lock, and never a later hold of the same owner. On an interrupted thread this method tries for up to 5 s, and
+     * leaves the thread interrupted.
+     *
+     * @return false if the lock was no longer held, or may not have been
+     * @throws AshlarException if the cluster has not decided; the lock then expires
+     */
+    public boolean release() {
+        return hold.release();
+    }
+
+    /** Releases the lock as {@link #release} does, but throws nothing. */
     @Override
     public void close() {
-        try {
-            release();
-        } catch (AshlarException leftToItsTime) {
-            // Nothing that the holder could do about it.
-        }
+        hold.close();
+    }
+
+    Hold hold() {
+        return hold;
+    }
+
+    Optional<byte[]> keyValue() {
+        return keyValue;
     }
 }

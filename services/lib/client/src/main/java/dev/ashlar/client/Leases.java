@@ -12,14 +12,21 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.error.UnknownOutcomeException;
 import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.Call;
+import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Paths;
 import dev.ashlar.client.http.Problem;
 import dev.ashlar.client.http.Utf8;
 import dev.ashlar.common.error.ErrorCode;
 
-/** The calls for the leases of a keyspace. They throw as those of {@link AshlarClient} do. Thread-safe. */
+/**
+ * The leases of a client's keyspace. Each method throws as those of {@link AshlarClient} do, and {@code invalid_argument} for the
+ * keys of {@code /v1/kv}, which have no leases. This class is thread-safe.
+ */
 public final class Leases {
+    /** The header that names the lease of a key. */
+    static final String HEADER = "Ashlar-Lease";
+
     private static final String PATH = "/v1/leases";
 
     /** A keyspace is in one shard, so any key leads to its leader. */
@@ -27,38 +34,170 @@ public final class Leases {
 
     private final Sender sender;
 
+    /** See {@link #areServed}; null until a store has told. */
+    private volatile Boolean served;
+
     Leases(Sender sender) {
         this.sender = sender;
+        Optional<String> keyspace = sender.connection().keyspace();
+        this.served = keyspace.equals(Optional.of(Connection.DEFAULT_KEYSPACE)) ? null : (Boolean) keyspace.isPresent();
     }
 
-    /** Grants a lease for 1 s to 365 days. A retry may leave another lease without keys, which expires. */
+    /**
+     * Whether the client's keys have leases. If not, they have TTLs, {@code /v1/locks} and {@code Ashlar-Fencing}. For the keyspace
+     * {@code default} that depends on the number of shards, so the first call asks a store.
+     */
+    boolean areServed() {
+        if (served == null) {
+            try {
+                var unused = get("1", false);
+                served = true;
+            } catch (AshlarException refused) {
+                if (!refused.code().equals(ErrorCode.INVALID_ARGUMENT.code())) {
+                    throw refused;
+                }
+                served = false;
+            }
+        }
+        return served;
+    }
+
+    /**
+     * Grants a lease. A retry may leave another lease without keys, which expires.
+     *
+     * @param ttl the time to live, from 1 s to 365 days
+     */
     public HeldLease grant(Duration ttl) {
+        return held(granted(ttl));
+    }
+
+    /**
+     * Renews a lease that any process has granted.
+     *
+     * @return the lease, or empty if it has ended
+     */
+    public Optional<HeldLease> renew(String id) {
+        return renewed(id).map(this::held);
+    }
+
+    /** A lease whose TTL began no earlier than {@code sentNanos}. */
+    private record Started(String id, Duration ttl, long sentNanos) {
+        Started(LeaseState state, long sentNanos) {
+            this(state.id(), state.ttl(), sentNanos);
+        }
+    }
+
+    private Started granted(Duration ttl) {
         byte[] body = Utf8.bytes(JsonValue.line(Map.of("ttl", ttl.toMillis() + "ms")));
         long sentNanos = System.nanoTime();
         Answer response =
-                sender.send(new Call("POST", PATH, Sender.JSON, Optional.of(body)), ANY_KEY, Renewal.attemptLimit(ttl));
-        return held(AshlarClient.succeeded(response), sentNanos);
+                sender.send(new Call("POST", PATH, Sender.JSON, Optional.of(body)), ANY_KEY, Hold.attemptLimit(ttl));
+        return new Started(state(AshlarClient.succeeded(response)), sentNanos);
     }
 
-    /** Renews a lease that any process has granted; empty when it has ended. */
-    public Optional<HeldLease> renew(String id) {
+    private Optional<Started> renewed(String id) {
         long sentNanos = System.nanoTime();
         // The TTL is not known yet, and may be short.
-        return renew(id, Renewal.attemptLimit(Duration.ZERO)).map(response -> held(response, sentNanos));
+        return renew(id, Hold.attemptLimit(Duration.ZERO)).map(response -> new Started(state(response), sentNanos));
     }
 
-    Optional<Answer> renew(String id, Duration attemptLimit) {
+    private class Lease extends Hold {
+        final String id;
+
+        Lease(String name, Started lease) {
+            super(name, lease.ttl(), lease.sentNanos());
+            this.id = lease.id();
+        }
+
+        @Override
+        final boolean sendRenewal(Duration attemptLimit) {
+            return Leases.this.renew(id, attemptLimit).isPresent();
+        }
+
+        @Override
+        final boolean sendRelease() {
+            return revoke(id);
+        }
+
+        /** The TTL counts from the first attempt. After retries, a renewal keeps the lease from looking lost. */
+        final boolean renewIfLate() {
+            return left().compareTo(ttl().dividedBy(2)) >= 0 || renew();
+        }
+    }
+
+    /** A key with a lease of its own. It is also lost when another client deletes or overwrites the key. */
+    final class LeasedKey extends Lease {
+        private final String key;
+        private final long revision;
+
+        private LeasedKey(Started lease, String key, long revision) {
+            super("key " + key, lease);
+            this.key = key;
+            this.revision = revision;
+        }
+
+        long revision() {
+            return revision;
+        }
+
+        /** Reads count for the keyspace's rate limit, which must not end a lease. So a failed read is no loss. */
+        @Override
+        boolean isIntact() {
+            try {
+                Answer response = sender.sendWithin(Call.get(Paths.key(key)), key, ttl().dividedBy(3));
+                return response.ok()
+                        ? response.revision() == revision
+                                && response.header(HEADER).equals(id)
+                        : !Problem.isNotFound(response);
+            } catch (AshlarException unread) {
+                return true;
+            }
+        }
+    }
+
+    /** Puts a key with a new lease. After a failure the lease is revoked, so a put with an unknown outcome leaves no key. */
+    LeasedKey hold(String key, byte[] value, Duration ttl, WriteOptions condition) {
+        Started lease = granted(ttl);
+        try {
+            LeasedKey held = new LeasedKey(
+                    lease, key, put(key, value, condition.lease(lease.id())).revision());
+            if (!held.renewIfLate()) {
+                throw held.lossCause().orElseThrow();
+            }
+            return held;
+        } catch (AshlarException failed) {
+            new Lease("lease " + lease.id(), lease).close();
+            throw failed;
+        }
+    }
+
+    /** Renews the lease of an existing key; empty if it has ended. */
+    Optional<LeasedKey> hold(String id, Entry entry) {
+        return renewed(id)
+                .map(lease -> new LeasedKey(lease, entry.key(), entry.revision()))
+                .filter(LeasedKey::renewIfLate);
+    }
+
+    private Optional<Answer> renew(String id, Duration attemptLimit) {
         return found(
                 sender.send(new Call("POST", path(id) + "/renew", Map.of(), Optional.empty()), ANY_KEY, attemptLimit));
     }
 
-    /** Reads a lease; empty when it has ended. */
+    /**
+     * Reads a lease.
+     *
+     * @return its state, or empty if it has ended
+     */
     public Optional<LeaseState> get(String id, boolean withKeys) {
         return found(sender.send(Call.get(path(id) + (withKeys ? "?keys=true" : "")), ANY_KEY))
                 .map(Leases::state);
     }
 
-    /** Ends a lease and deletes its keys. False when the lease had certainly ended before this call. */
+    /**
+     * Ends a lease and deletes its keys. On an interrupted thread this method tries for up to 5 s, and leaves the thread interrupted.
+     *
+     * @return false if the lease had certainly ended before this call
+     */
     public boolean revoke(String id) {
         Answer response = sender.cleanUp(new Call("DELETE", path(id), Map.of(), Optional.empty()), ANY_KEY);
         return found(response).isPresent() || response.perhapsDone();
@@ -87,11 +226,9 @@ public final class Leases {
     Optional<Entry> attached(String id, String key) {
         Answer response = sender.send(Call.get(Paths.key(key)), key);
         return Problem.isNotFound(response)
-                        || !AshlarClient.succeeded(response)
-                                .header("Ashlar-Lease")
-                                .equals(id)
+                        || !AshlarClient.succeeded(response).header(HEADER).equals(id)
                 ? Optional.empty()
-                : Optional.of(new Entry(key, response.body(), response.revision(), response.header("Content-Type")));
+                : Optional.of(AshlarClient.entry(key, response));
     }
 
     /** An ID with all 16 digits, as the stores write it. */
@@ -107,14 +244,10 @@ public final class Leases {
         return PATH + "/" + canonical(id);
     }
 
-    private HeldLease held(Answer response, long sentNanos) {
-        LeaseState state = state(response);
-        HeldLease lease = new HeldLease(this, state.id(), state.ttl(), sentNanos);
-        // The TTL counts from the first attempt. After retries, a renewal keeps the lease from looking lost.
-        if (lease.left().compareTo(lease.ttl().dividedBy(2)) < 0) {
-            lease.renew();
-        }
-        return lease;
+    private HeldLease held(Started started) {
+        Lease lease = new Lease("lease " + started.id(), started);
+        lease.renewIfLate();
+        return new HeldLease(this, started.id(), lease);
     }
 
     private static LeaseState state(Answer response) {

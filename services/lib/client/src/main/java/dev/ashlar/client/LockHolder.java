@@ -3,9 +3,8 @@ package dev.ashlar.client;
 import java.time.Duration;
 
 /**
- * Who holds a lock.
+ * The holder of a lock.
  *
- * @param owner the one it was acquired by
- * @param left for how long at most, unless it is prolonged
+ * @param left the longest time for which the lock stays held without a renewal
  */
 public record LockHolder(String owner, long fencingToken, Duration left) {}

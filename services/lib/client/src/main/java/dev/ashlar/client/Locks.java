@@ -1,140 +1,65 @@
 package dev.ashlar.client;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 import dev.ashlar.client.error.AshlarException;
-import dev.ashlar.client.error.UnknownOutcomeException;
-import dev.ashlar.client.http.Answer;
-import dev.ashlar.client.http.Call;
-import dev.ashlar.client.http.JsonValue;
-import dev.ashlar.client.http.LockRequests;
 import dev.ashlar.client.http.Paths;
-import dev.ashlar.client.http.Problem;
+import dev.ashlar.client.http.Utf8;
+import dev.ashlar.common.Limits;
+import dev.ashlar.common.error.ErrorCode;
 
-/**
- * Calls for locks.
- *
- * <ol>
- *   <li>A response does not say when during the wait the TTL began. So a lock whose request took more than a third of
- *       the TTL is renewed before the caller gets it.
- *   <li>Renewals and releases carry the fence, so they cannot touch a later hold of the same owner.
- *   <li>A store of 0.5.0 ignores that fence, and a late renewal acquires the lock under another token. Such a hold is
- *       released.
- * </ol>
- */
+/** The locks of a client: {@link KeyLocks} in a keyspace that has leases, and otherwise {@link StoreLocks}. Thread-safe. */
 final class Locks {
-    private static final int NOT_FOUND = 404;
-    private static final int FENCED = 412;
+    /** Stands for any longer wait, whose nanoseconds would overflow. */
+    static final Duration FOREVER = Duration.ofDays(100 * 365);
 
-    private final Sender sender;
-    private final Duration timeout;
+    private final Leases leases;
+    private final StoreLocks ofStores;
+    private final KeyLocks ofKeys;
+    private final boolean hasKeyspace;
 
-    Locks(Sender sender, Duration timeout) {
-        this.sender = sender;
-        this.timeout = timeout;
+    Locks(Sender sender, Leases leases) {
+        this.leases = leases;
+        this.ofStores = new StoreLocks(sender);
+        this.ofKeys = new KeyLocks(sender, leases);
+        this.hasKeyspace = sender.connection().keyspace().isPresent();
     }
 
     /** @param isShared whether other acquisitions may use the same owner */
     Optional<HeldLock> acquire(String name, String owner, boolean isShared, Duration ttl, Duration wait) {
-        LockRequests requests = new LockRequests(name, owner, ttl.toMillis() + "ms");
-        AtomicLong sentNanos = new AtomicLong();
-        Answer response = requests.await(wait, timeout, call -> {
-            sentNanos.set(System.nanoTime());
-            Answer waited = sender.send(call, name);
-            if (!waited.ok() || System.nanoTime() - sentNanos.get() <= ttl.toNanos() / 3) {
-                return waited;
-            }
-            sentNanos.set(System.nanoTime());
-            return renewAfterWait(requests, ttl);
-        });
-        return decided(response).ok()
-                ? Optional.of(
-                        new HeldLock(this, new Fence(name, token(response)), requests, isShared, ttl, sentNanos.get()))
-                : Optional.empty();
-    }
-
-    /** The lock was acquired, so no failure may claim that nothing was done. */
-    private Answer renewAfterWait(LockRequests requests, Duration ttl) {
-        try {
-            return decided(sender.send(requests.renew(), requests.name(), Renewal.attemptLimit(ttl)));
-        } catch (AshlarException failed) {
-            throw new UnknownOutcomeException(
-                    "the lock was acquired, but could not be renewed after the wait. It is free after its TTL: "
-                            + failed.getMessage(),
-                    Optional.empty());
+        Duration limit = wait.isNegative() ? Duration.ZERO : wait.compareTo(FOREVER) > 0 ? FOREVER : wait;
+        if (!leases.areServed()) {
+            return ofStores.acquire(name, owner, isShared, ttl, limit);
         }
+        check(name, owner, ttl);
+        return ofKeys.acquire(name, owner, ttl, limit);
     }
 
     Optional<LockHolder> holder(String name) {
-        Answer response = sender.send(Call.get(Paths.lock(name)), name);
-        if (Problem.isNotFound(response)) {
-            return Optional.empty();
-        }
-        if (!response.ok()) {
-            throw Problem.of(response);
-        }
-        JsonValue holder = JsonValue.of(response);
-        return Optional.of(new LockHolder(
-                holder.path("owner").asText(),
-                token(response),
-                Duration.ofMillis(holder.path("expires_in_ms").asLong())));
+        return leases.areServed() ? ofKeys.holder(name) : ofStores.holder(name);
     }
 
-    boolean renew(LockRequests requests, Fence fence, Duration attemptLimit) {
-        Answer response = sender.send(fenced(requests.renew(), fence), requests.name(), attemptLimit);
-        if (response.status() == FENCED || !decided(response).ok()) {
-            return false;
+    /** Refuses what {@code /v1/locks} would refuse, without a request. */
+    void check(String name, String owner, Duration ttl) {
+        Paths.lock(name);
+        if (hasKeyspace) {
+            Paths.key(KeyLocks.keyOf(name));
         }
-        if (token(response) == fence.token()) {
-            return true;
+        if (owner.isEmpty() || Utf8.bytes(owner).length > Limits.LOCK_OWNER_BYTES_MAX) {
+            throw AshlarException.notSent(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the owner of a lock has 1 to " + Limits.LOCK_OWNER_BYTES_MAX + " bytes of UTF-8");
         }
-        JsonValue held = JsonValue.of(response);
-        boolean existed = held.has("acquired") && !held.path("acquired").asBoolean();
-        if (!existed) {
-            try {
-                Fence unwanted = new Fence(fence.lock(), token(response));
-                sender.send(fenced(requests.release(), unwanted), requests.name(), attemptLimit);
-            } catch (AshlarException leftToItsTtl) {
-                // The caller must learn of the loss in any case.
-            }
-        }
-        return false;
+        checked(ttl);
     }
 
-    boolean release(LockRequests requests, Fence fence, Renewal renewal) {
-        Answer response = sender.cleanUp(fenced(requests.release(), fence), requests.name());
-        if (response.status() != NOT_FOUND
-                && response.status() != FENCED
-                && decided(response).ok()) {
-            return true;
+    /** Returns the TTL of a recipe, or throws. */
+    static Duration checked(Duration ttl) {
+        if (ttl.compareTo(Duration.ofMillis(Limits.TTL_MS_MIN)) < 0
+                || ttl.compareTo(Duration.ofMillis(Limits.LOCK_TTL_MS_MAX)) > 0) {
+            throw AshlarException.notSent(ErrorCode.INVALID_ARGUMENT, "the TTL must be 1 s to 1 hour, not " + ttl);
         }
-        // If the TTL has not ended, the attempt without a response has released the lock.
-        return response.perhapsDone() && renewal.left().compareTo(Duration.ZERO) > 0;
-    }
-
-    private static Call fenced(Call call, Fence fence) {
-        Map<String, String> headers = new HashMap<>(call.headers());
-        headers.put("Ashlar-Fencing", fence.header());
-        return new Call(call.method(), call.path(), headers, call.body());
-    }
-
-    /** Throws unless the response is a success, or says that another owner holds the lock. */
-    private static Answer decided(Answer response) {
-        if (!response.ok() && response.status() != LockRequests.LOCKED) {
-            throw Problem.of(response);
-        }
-        return response;
-    }
-
-    private static long token(Answer response) {
-        JsonValue token = JsonValue.of(response).path("fencing_token");
-        if (token.asLong() < 1) {
-            throw new AshlarException("not_understood", response.status(), "a lock without a token.");
-        }
-        return token.asLong();
+        return ttl;
     }
 }

@@ -45,8 +45,12 @@ final class Pages extends Spliterators.AbstractSpliterator<Entry> {
 
     /** An item as scans, transactions and watches write it. */
     static Entry entry(JsonValue item) {
+        return entry(item.path("key").asText(), item);
+    }
+
+    static Entry entry(String key, JsonValue item) {
         return new Entry(
-                item.path("key").asText(),
+                key,
                 Base64.getDecoder().decode(item.path("value").asText("")),
                 item.path("revision").asLong(),
                 item.path("content_type").asText(""));

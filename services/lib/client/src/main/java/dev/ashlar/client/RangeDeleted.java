@@ -1,4 +1,9 @@
 package dev.ashlar.client;
 
-/** Keys that were deleted, and whether all those of each shard went at once (up to 10,000 of one shard do). */
+/**
+ * The result of {@link AshlarClient#deletePrefix}.
+ *
+ * @param deleted the number of deleted keys
+ * @param atomic whether each shard deleted its keys at once, as it does up to 10,000 keys
+ */
 public record RangeDeleted(long deleted, boolean atomic) {}

@@ -6,11 +6,11 @@ import java.util.Map;
 import dev.ashlar.common.Limits;
 
 /**
- * Which keys to list, in the order of their bytes. Empty texts are no bounds.
+ * The keys to list, in the order of their bytes. An empty string is no bound.
  *
- * @param from the first key
- * @param to the first key not to list
- * @param pageItems at most so many are asked for at once, 1 to 10,000
+ * @param from the first key, inclusive
+ * @param to the last key, exclusive
+ * @param pageItems the most entries to fetch with one request, from 1 to 10,000
  */
 public record Scan(String prefix, String from, String to, boolean reverse, boolean keysOnly, int pageItems) {
     private static final int PAGE_ITEMS = 500;
@@ -21,27 +21,27 @@ public record Scan(String prefix, String from, String to, boolean reverse, boole
         }
     }
 
-    /** Every key that begins with this; every key when it is empty. */
+    /** Returns a scan of the keys that begin with a prefix, or of all keys if the prefix is empty. */
     public static Scan prefix(String prefix) {
         return new Scan(prefix, "", "", false, false, PAGE_ITEMS);
     }
 
-    /** From a key (listed) to another (not listed). */
+    /** Returns a scan from one key, inclusive, to another, exclusive. */
     public static Scan range(String from, String to) {
         return new Scan("", from, to, false, false, PAGE_ITEMS);
     }
 
-    /** From the last key to the first. */
+    /** Returns this scan in the opposite order. */
     public Scan reversed() {
         return new Scan(prefix, from, to, !reverse, keysOnly, pageItems);
     }
 
-    /** Without the values. */
+    /** Returns this scan without the values. */
     public Scan withoutValues() {
         return new Scan(prefix, from, to, reverse, true, pageItems);
     }
 
-    /** With pages of another size. */
+    /** Returns this scan with another page size. The default is 500. */
     public Scan pages(int items) {
         return new Scan(prefix, from, to, reverse, keysOnly, items);
     }

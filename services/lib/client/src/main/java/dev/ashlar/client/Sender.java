@@ -13,7 +13,9 @@ import dev.ashlar.client.http.Answer;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.Call;
 import dev.ashlar.client.http.Connection;
+import dev.ashlar.client.http.EventStream;
 import dev.ashlar.client.http.Route;
+import dev.ashlar.client.http.SharedHttp;
 import dev.ashlar.client.route.Leaders;
 
 /**
@@ -31,16 +33,18 @@ final class Sender implements AutoCloseable {
 
     private final AtomicInteger reads = new AtomicInteger();
     private final Connection connection;
+    private final SharedHttp http;
     private final ApiClient api;
     private final Optional<Leaders> leaders;
     private final boolean gather;
 
     /** @param gather whether writes that threads make at the same moment share requests; only with {@code toLeaders} */
-    Sender(Connection connection, ApiClient api, boolean toLeaders, boolean gather) {
+    Sender(SharedHttp http, Connection connection, ApiClient api, boolean toLeaders, boolean gather) {
         this.connection = connection;
+        this.http = http;
         this.api = api;
         this.gather = gather;
-        this.leaders = toLeaders ? Optional.of(new Leaders(connection)) : Optional.empty();
+        this.leaders = toLeaders ? Optional.of(new Leaders(http, connection)) : Optional.empty();
     }
 
     /** To the leader of the key's shard. */
@@ -51,6 +55,11 @@ final class Sender implements AutoCloseable {
     /** The same for an urgent call: see {@link Route#attemptLimit}. */
     Answer send(Call call, String key, Duration attemptLimit) {
         return send(call, new Urgent(route(key), Optional.of(attemptLimit), Optional.empty()), false);
+    }
+
+    /** The same for a call that is worth no more time than {@code limit} in all. */
+    Answer sendWithin(Call call, String key, Duration limit) {
+        return send(call, new Urgent(route(key), Optional.empty(), Optional.of(limit)), false);
     }
 
     /**
@@ -70,7 +79,7 @@ final class Sender implements AutoCloseable {
         }
         boolean interrupted = Thread.interrupted();
         try {
-            Answer last = send(call, new Urgent(route(key), Optional.empty(), Optional.of(CLEANUP_LIMIT)), false);
+            Answer last = sendWithin(call, key, CLEANUP_LIMIT);
             return new Answer(last.from(), last.status(), last.headers(), last.body(), attempted || last.perhapsDone());
         } finally {
             if (interrupted) {
@@ -138,6 +147,11 @@ final class Sender implements AutoCloseable {
                             Optional.ofNullable(call.headers().get("Idempotency-Key")))
                     : new AshlarException("interrupted", 0, "this thread was interrupted.");
         }
+    }
+
+    /** A stream of events, which has its own retries. */
+    EventStream events(String path) {
+        return new EventStream(http, connection, path);
     }
 
     Connection connection() {

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a transaction did.
+ * The result of a transaction.
  *
- * @param succeeded whether every compare held
- * @param steps the results of the steps that were done, in their order
- * @param revision of the shard, after it
+ * @param succeeded whether every comparison held
+ * @param steps the results of the steps that ran, in their order
+ * @param revision the revision of the shard or keyspace after the transaction
  */
 public record TxnResult(boolean succeeded, List<Step> steps, long revision) {
     /** The result of one step. */
@@ -17,16 +17,16 @@ public record TxnResult(boolean succeeded, List<Step> steps, long revision) {
         String key();
     }
 
-    /** A write. */
+    /** The result of a put. */
     public record Put(String key, long revision, boolean created) implements Step {}
 
-    /** A read; empty when there is no such key. */
+    /** The result of a read; {@code entry} is empty if the key does not exist. */
     public record Got(String key, Optional<Entry> entry) implements Step {}
 
-    /** A deletion, with its revision; empty when there was no such key. */
+    /** The result of a deletion; {@code revision} is empty if the key did not exist. */
     public record Deleted(String key, OptionalLong revision) implements Step {}
 
-    /** What a {@code get} of this key found; empty when there is no such key, or it was not read. */
+    /** Returns the entry that a step has read, or empty if the key does not exist or was not read. */
     public Optional<Entry> entry(String key) {
         return steps.stream()
                 .filter(step -> step instanceof Got && step.key().equals(key))

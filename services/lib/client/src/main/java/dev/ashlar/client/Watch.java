@@ -19,12 +19,13 @@ import dev.ashlar.client.http.Java21;
 import dev.ashlar.client.http.JsonValue;
 
 /**
- * Changes as they happen, each once, in the order of its shard. A thread of its own reads ahead a little; when a
- * connection ends it goes on at another store, right after the last event. When the caller is slower than the changes
- * for too long, or comes back with a cursor that is too old, it ends with {@code compacted}: open a new watch, then
- * list what there is, then take from the watch what has a higher revision.
+ * The changes of keys, each delivered once and in the order of its shard. When a connection fails, the watch resumes at another
+ * store after its last event.
  *
- * <p>One thread takes changes; any may close it.
+ * <p>A watch ends, and {@link #poll} throws, if no store resumes it within the client's timeout, if its token is refused, or with
+ * the code {@code compacted} if the next change is no longer in the history. A {@link PrefixCache} recovers from all of these.
+ *
+ * <p>One thread may poll a watch, and any thread may close it.
  */
 public final class Watch implements AutoCloseable {
     private static final int AHEAD_EVENTS_MAX = 256;
@@ -72,15 +73,18 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * The next change; empty when none comes in time, or when the watch is closed meanwhile. Throws when the watch cannot
-     * go on.
+     * Returns the next change, and waits for it if necessary.
+     *
+     * @return the change, or empty if the time elapses or the watch is closed meanwhile
+     * @throws AshlarException if the watch has ended, and all its changes were returned
+     * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Optional<Change> poll(Duration limit) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             // A call after the close waits too, so that a loop which ignores isClosed does not spin.
             boolean wasClosed = closed;
-            long leftNanos = limit.toNanos();
+            long leftNanos = TimeUnit.NANOSECONDS.convert(limit);
             while (pending.isEmpty() && failure == null && closed == wasClosed && leftNanos > 0) {
                 leftNanos = changed.awaitNanos(leftNanos);
             }
@@ -97,8 +101,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * The cursor from which a new watch delivers exactly the changes that {@link #poll} has not returned. It advances with
-     * the store's heartbeats, so it stays valid on a quiet prefix.
+     * Returns the cursor from which a new watch delivers exactly the changes that {@link #poll} has not returned. The cursor advances
+     * with the store's heartbeats, so it stays valid on a quiet prefix.
      */
     public String cursor() {
         lock.lock();
@@ -109,19 +113,23 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Whether the last change that {@link #poll} returned leaves no transaction of its shard incomplete. */
+    /** Returns whether the last change that {@link #poll} returned leaves no transaction of its shard incomplete. */
     public boolean isComplete() {
         return isComplete;
     }
 
-    /** Whether the store that opened this watch last tells {@link #isComplete}. A store of 0.4.0 does not. */
+    /** Returns whether the store that opened this watch last supports {@link #isComplete}. A store of 0.4.0 does not. */
     public boolean marksComplete() {
         return marksComplete;
     }
 
-    /** Whether {@link #close} was called. A watch that has failed is not closed: its {@link #poll} throws. */
+    /** Returns whether {@link #close} was called. A watch that has failed is not closed: its {@link #poll} throws. */
     public boolean isClosed() {
         return closed;
+    }
+
+    boolean isConnected() {
+        return stream.isConnected();
     }
 
     private void read() {
@@ -138,6 +146,8 @@ public final class Watch implements AutoCloseable {
             update(() -> failure = closed ? null : ended);
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
+        } finally {
+            stream.close();
         }
     }
 

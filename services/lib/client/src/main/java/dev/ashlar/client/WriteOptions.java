@@ -10,28 +10,38 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ErrorCode;
 
-/** On what terms something is written. Immutable: each method gives a changed copy. */
+/**
+ * The conditions and attributes of a write. Instances are immutable: begin with {@link #NONE}, and each method returns a changed
+ * copy. A method, or the write, throws {@code invalid_argument} for an option that does not fit.
+ */
 public final class WriteOptions {
-    /** Without a condition, for good, as bytes. */
-    public static final WriteOptions NONE = new WriteOptions(Map.of(), Optional.empty(), Optional.empty());
+    /** No condition, no time to live, and the default content type. */
+    public static final WriteOptions NONE =
+            new WriteOptions(Map.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
     private static final String IF_MATCH = "If-Match";
     private static final String IF_NONE_MATCH = "If-None-Match";
     private static final String CONTENT_TYPE = "Content-Type";
-    private static final String FENCING = "Ashlar-Fencing";
-    private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    static final String FENCING = "Ashlar-Fencing";
+    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     private final Map<String, String> headers;
     private final Optional<Duration> ttl;
     private final Optional<String> lease;
+    private final Optional<Held> held;
 
-    private WriteOptions(Map<String, String> headers, Optional<Duration> ttl, Optional<String> lease) {
+    /** @param keyValue see {@link HeldLock#keyValue} */
+    private record Held(Fence fence, Optional<byte[]> keyValue) {}
+
+    private WriteOptions(
+            Map<String, String> headers, Optional<Duration> ttl, Optional<String> lease, Optional<Held> held) {
         this.headers = headers;
         this.ttl = ttl;
         this.lease = lease;
+        this.held = held;
     }
 
-    /** Only when the key has this revision, from 1. */
+    /** Applies a put or deletion only if the key has this {@linkplain Entry#revision revision}. */
     public WriteOptions ifRevision(long revision) {
         if (revision < 1 || headers.containsKey(IF_NONE_MATCH)) {
             throw wrong("a condition is one revision from 1, or absence, not both");
@@ -39,7 +49,7 @@ public final class WriteOptions {
         return with(IF_MATCH, "\"" + revision + "\"");
     }
 
-    /** Only when there is no such key. For puts. */
+    /** Applies a put only if the key does not exist. */
     public WriteOptions ifAbsent() {
         if (headers.containsKey(IF_MATCH)) {
             throw wrong("a condition is one revision from 1, or absence, not both");
@@ -47,12 +57,12 @@ public final class WriteOptions {
         return with(IF_NONE_MATCH, "*");
     }
 
-    /** It goes by itself after this time, 1 s to 365 days, in whole milliseconds. For puts. */
+    /** Gives the key of a put a time to live, from 1 s to 365 days. A keyspace has {@linkplain #lease(String) leases} instead. */
     public WriteOptions ttl(Duration ttl) {
         if (ttl.toMillis() < Limits.TTL_MS_MIN || ttl.toMillis() > Limits.TTL_MS_MAX) {
             throw wrong("a ttl is 1 s to 365 days, not " + ttl);
         }
-        return new WriteOptions(headers, Optional.of(ttl), lease);
+        return new WriteOptions(headers, Optional.of(ttl), lease, held);
     }
 
     /**
@@ -61,29 +71,44 @@ public final class WriteOptions {
      * if the key has this lease and this value; {@link Written#created} is then true only with {@link #ifAbsent}.
      */
     public WriteOptions lease(String id) {
-        return new WriteOptions(headers, ttl, Optional.of(Leases.canonical(id)));
+        return new WriteOptions(headers, ttl, Optional.of(Leases.canonical(id)), held);
     }
 
-    /** Kept with the value, up to 256 bytes; {@code application/octet-stream} by itself. For puts. */
+    /** Sets the content type of a put, of up to 256 bytes. The default is {@code application/octet-stream}. */
     public WriteOptions contentType(String contentType) {
         return with(CONTENT_TYPE, contentType);
     }
 
     /**
-     * Refused ({@code fenced}) unless this lock is still held when it is applied. Lock and key share a {@code {tag}}.
+     * Fences a put, deletion or transaction: the cluster refuses it with the code {@code fenced} unless the lock is still held when the
+     * write is applied.
+     *
+     * <p>In {@code /v1/kv} of a cluster with several shards, the lock and the keys need the same {@code {tag}}. In a keyspace the write
+     * becomes a transaction, of which the fence takes two comparisons, one step and a few hundred bytes of the 1 MiB for values.
+     * There a fenced put cannot have a lease, and an idempotency key cannot be used again under another lock.
      */
     public WriteOptions holding(HeldLock lock) {
-        return holding(lock.fence());
-    }
-
-    /** The same, by what the holder has handed over. */
-    public WriteOptions holding(Fence fence) {
-        return with(FENCING, fence.header());
+        return holding(new Held(lock.fence(), lock.keyValue()));
     }
 
     /**
-     * Applies once for all calls with this key within an hour, 1 to 128 visible ASCII characters. Without it each call
-     * gets a key of its own, which covers its own tries.
+     * Fences a write as {@link #holding(HeldLock)} does, with a fence that the lock's holder has passed to this process. Only the token
+     * is compared, so a fence must not outlive its cluster: a new cluster gives out the same tokens again.
+     */
+    public WriteOptions holding(Fence fence) {
+        return holding(new Held(fence, Optional.empty()));
+    }
+
+    private WriteOptions holding(Held lock) {
+        return new WriteOptions(headers, ttl, lease, Optional.of(lock))
+                .with(FENCING, lock.fence().header());
+    }
+
+    /**
+     * Sets the idempotency key. Calls with the same key are applied once within an hour. By default each call has a random key, which
+     * covers its own retries.
+     *
+     * @param key 1 to 128 visible ASCII characters
      */
     public WriteOptions idempotencyKey(String key) {
         if (key.isEmpty()
@@ -98,7 +123,7 @@ public final class WriteOptions {
     private WriteOptions with(String name, String value) {
         Map<String, String> changed = new LinkedHashMap<>(headers);
         changed.put(name, value);
-        return new WriteOptions(changed, ttl, lease);
+        return new WriteOptions(changed, ttl, lease, held);
     }
 
     /** For one call: what it lacks is made up, and what its kind does not take is refused. */
@@ -132,6 +157,31 @@ public final class WriteOptions {
     /** Whether the write is conditional on this revision. */
     boolean replaces(long revision) {
         return ("\"" + revision + "\"").equals(headers.get(IF_MATCH));
+    }
+
+    /** A transaction with the condition of this write on a key. */
+    Txn condition(String key) {
+        if (headers.containsKey(IF_MATCH)) {
+            return new Txn()
+                    .ifRevision(key, Long.parseLong(headers.get(IF_MATCH).replace("\"", "")));
+        }
+        return isCreateOnly() ? new Txn().ifAbsent(key) : new Txn();
+    }
+
+    Optional<Fence> fence() {
+        return held.map(Held::fence);
+    }
+
+    Optional<byte[]> lockValue() {
+        return held.flatMap(Held::keyValue);
+    }
+
+    Optional<String> contentType() {
+        return Optional.ofNullable(headers.get(CONTENT_TYPE));
+    }
+
+    Optional<String> idempotencyKey() {
+        return Optional.ofNullable(headers.get(IDEMPOTENCY_KEY));
     }
 
     Optional<String> lease() {

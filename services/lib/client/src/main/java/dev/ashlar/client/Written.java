@@ -1,4 +1,10 @@
 package dev.ashlar.client;
 
-/** A write that was applied. {@code created} tells that there was no such key; {@code shard} is where it lives. */
+/**
+ * The result of a put.
+ *
+ * @param revision the key's new revision
+ * @param created whether the key did not exist before
+ * @param shard the shard that has the key
+ */
 public record Written(String key, long revision, boolean created, int shard) {}

@@ -4,9 +4,7 @@ import java.util.Optional;
 
 import dev.ashlar.common.error.ErrorCode;
 
-/**
- * A call that did not succeed. Has no stack of causes to read: {@link #code} says what happened, {@link #detail} why.
- */
+/** Thrown when a call fails. {@link #code} identifies the error, and {@link #detail} explains it. */
 public class AshlarException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,9 +13,11 @@ public class AshlarException extends RuntimeException {
     private final int status;
 
     /**
-     * @param code a code of the API, {@code http_N} for an answer that has none, or a word of this client:
-     *     {@code not_understood}, {@code interrupted}
-     * @param status the HTTP status, or 0 when there was no answer
+     * Creates an exception.
+     *
+     * @param code a code of the API, {@code http_N} for a response that has none, or a code of this client: {@code unreachable},
+     *     {@code not_understood}, {@code interrupted}, {@code lost} or {@code expired}
+     * @param status the HTTP status, or 0 if there was no response
      */
     public AshlarException(String code, int status, String detail) {
         super(detail.isEmpty() ? code : code + ": " + detail);
@@ -26,17 +26,17 @@ public class AshlarException extends RuntimeException {
         this.status = status;
     }
 
-    /** An argument that is wrong: nothing was sent. */
+    /** Returns the exception for an argument that is not valid, so that no request was sent. */
     public static AshlarException notSent(ErrorCode code, String detail) {
         return new AshlarException(code.code(), 0, detail);
     }
 
-    /** The stable code, such as {@code cross_shard} (docs/api.md). */
+    /** Returns the stable code, such as {@code cross_shard}. */
     public final String code() {
         return code;
     }
 
-    /** The code, when it is one that this version knows. */
+    /** Returns the code as a constant, or empty if it is no code of the API that this version knows. */
     public final Optional<ErrorCode> known() {
         for (ErrorCode each : ErrorCode.values()) {
             if (each.code().equals(code)) {
@@ -46,12 +46,12 @@ public class AshlarException extends RuntimeException {
         return Optional.empty();
     }
 
-    /** What was wrong, in a sentence. */
+    /** Returns an explanation for people. */
     public final String detail() {
         return detail;
     }
 
-    /** The HTTP status, or 0 when there was no answer or nothing was sent. */
+    /** Returns the HTTP status, or 0 if there was no response. */
     public final int status() {
         return status;
     }

@@ -2,7 +2,7 @@ package dev.ashlar.client.error;
 
 import java.util.OptionalLong;
 
-/** The condition of a write did not hold ({@code revision_mismatch}, {@code exists}): nothing was changed. */
+/** Thrown when the condition of a write does not hold ({@code revision_mismatch}, {@code exists}). Nothing was changed. */
 public final class PreconditionFailedException extends AshlarException {
     private static final long serialVersionUID = 1;
 
@@ -14,7 +14,7 @@ public final class PreconditionFailedException extends AshlarException {
         this.currentRevision = currentRevision;
     }
 
-    /** The revision that the key has; empty when there is no such key. */
+    /** Returns the revision of the key, or empty if the key does not exist. */
     public OptionalLong currentRevision() {
         return currentRevision < 0 ? OptionalLong.empty() : OptionalLong.of(currentRevision);
     }

@@ -3,8 +3,8 @@ package dev.ashlar.client.error;
 import java.util.Optional;
 
 /**
- * A write may have been applied, or may still be, or not: no answer that says so came before the time was over. Read
- * the key to know, or repeat the write with the same idempotency key (within an hour it applies once).
+ * Thrown when no response has told whether a write was applied. The write may also still be applied later. Read the key, or repeat
+ * the write within an hour with the same {@linkplain #idempotencyKey idempotency key}.
  */
 public final class UnknownOutcomeException extends AshlarException {
     private static final long serialVersionUID = 1;
@@ -17,7 +17,7 @@ public final class UnknownOutcomeException extends AshlarException {
         this.idempotencyKey = idempotencyKey.orElse("");
     }
 
-    /** The key under which the write may be repeated; empty for a call that needs none (locks). */
+    /** Returns the key with which the write can be repeated, or empty for a call that has none, such as a lock's. */
     public Optional<String> idempotencyKey() {
         return idempotencyKey.isEmpty() ? Optional.empty() : Optional.of(idempotencyKey);
     }

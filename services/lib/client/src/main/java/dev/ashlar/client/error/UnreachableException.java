@@ -1,18 +1,18 @@
 package dev.ashlar.client.error;
 
-/** Nobody could be asked: nothing was done. */
+/** Thrown when no store can be reached. Nothing was changed. */
 public final class UnreachableException extends AshlarException {
     private static final long serialVersionUID = 1;
 
     private final boolean untrusted;
 
-    /** @param untrusted whether a server was there whose certificate is not believed */
+    /** @param untrusted see {@link #untrusted} */
     public UnreachableException(String detail, boolean untrusted) {
         super("unreachable", 0, detail);
         this.untrusted = untrusted;
     }
 
-    /** Whether a server was there whose certificate is of an authority that is not believed. */
+    /** Returns whether a server presented a certificate from a CA that the client does not trust. */
     public boolean untrusted() {
         return untrusted;
     }

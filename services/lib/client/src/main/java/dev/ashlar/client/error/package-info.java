@@ -1,6 +1,5 @@
 /**
- * What a call ends with when it does not succeed: one unchecked exception with the stable code of the API, and types of
- * their own for the three endings that a program has to tell apart: a condition that did not hold, an outcome that is
- * not known, and nobody there. Thrown by the other packages; knows none of them.
+ * The exceptions of the client. All are unchecked, and have a stable code. Three outcomes have their own types: a condition that
+ * does not hold, an unknown outcome, and a cluster that cannot be reached.
  */
 package dev.ashlar.client.error;

@@ -54,8 +54,13 @@ public final class ApiClient implements AutoCloseable {
         return new ApiClient(connection, false, new OneSocket(connection));
     }
 
+    /** Like {@link #patient} or {@link #impatient}, on an HTTP client that has other users. */
+    public static ApiClient sharing(SharedHttp http, Connection connection, boolean patient) {
+        return new ApiClient(connection, patient, new Transport.Pooled(http.use(), connection));
+    }
+
     private static Transport.Pooled pooled(Connection connection) {
-        return new Transport.Pooled(connection.newHttp(), connection);
+        return new Transport.Pooled(new SharedHttp(connection).use(), connection);
     }
 
     /** Sends a header with all further calls. */

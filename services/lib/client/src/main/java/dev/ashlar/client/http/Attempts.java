@@ -1,6 +1,7 @@
 package dev.ashlar.client.http;
 
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
@@ -127,6 +128,7 @@ final class Attempts {
                     return Optional.of(answer);
                 }
                 later = Optional.of(answer);
+                log(endpoint, "status " + answer.status());
                 if (!followed) {
                     followed = true;
                     leaderOf(answer).filter(leader -> !leader.equals(endpoint)).ifPresent(round::addFirst);
@@ -134,6 +136,7 @@ final class Attempts {
             } catch (IOException failure) {
                 timedOut |= failure instanceof HttpTimeoutException;
                 route.failed(endpoint);
+                log(endpoint, Failures.reason(failure));
                 failures.add(endpoint, failure);
                 if (!Failures.neverArrived(failure)) {
                     arrived = true;
@@ -144,6 +147,13 @@ final class Attempts {
             }
         }
         return Optional.empty();
+    }
+
+    private void log(URI endpoint, String reason) {
+        Log.get()
+                .log(
+                        Level.DEBUG,
+                        () -> call.method() + " " + call.path() + " has failed at " + endpoint + ": " + reason);
     }
 
     /** The time limit for a server that is not the last of its round. */

@@ -114,6 +114,12 @@ final class BodyStream extends InputStream implements HttpResponse.BodySubscribe
         }
     }
 
+    /** Closes the connection from any thread. A read fails after the bytes that have arrived. */
+    void abort() {
+        arrived.add(new Delivery(List.of(), true, new IOException("the stream is closed")));
+        subscription.thenAccept(Flow.Subscription::cancel);
+    }
+
     /** Closes the connection, unless the body was read to its end. */
     @Override
     public void close() {

@@ -29,6 +29,9 @@ public record Connection(
         Duration timeout,
         Optional<String> keyspace,
         Optional<TokenFile> tokenFile) {
+    /** The keyspace that every cluster has. */
+    public static final String DEFAULT_KEYSPACE = "default";
+
     private static final Pattern KEYSPACE = Pattern.compile("[a-z]([-a-z0-9]{0,61}[a-z0-9])?");
     private static final Pattern FOR_KEYS = Pattern.compile("/v1/(kv|txn|batch|watch|history|locks|leases)([/?]|$)");
 
@@ -82,6 +85,10 @@ public record Connection(
 
     /** The path that is sent for a call. Every transport asks here, so that no call for keys can miss its keyspace. */
     String target(String path) {
+        // With one shard, the keyspace default has the keys of /v1/kv, and so shares their locks.
+        if (keyspace.equals(Optional.of(DEFAULT_KEYSPACE)) && path.startsWith("/v1/locks/")) {
+            return path;
+        }
         return keyspace.isPresent() && FOR_KEYS.matcher(path).lookingAt()
                 ? "/v1/keyspaces/" + keyspace.get() + path.substring("/v1".length())
                 : path;
@@ -89,12 +96,13 @@ public record Connection(
 
     /** A client of the JDK for it; to be closed by who asks for it. */
     public HttpClient newHttp() {
-        return Tls.client(trust);
+        return Tls.client(trust).build();
     }
 
     /** A request that shows the token. */
     public HttpRequest.Builder request(URI endpoint, String path) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(endpoint + target(path)));
+        HttpRequest.Builder request =
+                HttpRequest.newBuilder(URI.create(endpoint + target(path))).version(HttpClient.Version.HTTP_1_1);
         bearer().ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         return request;
     }

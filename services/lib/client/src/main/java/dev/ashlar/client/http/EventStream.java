@@ -4,20 +4,16 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.lang.System.Logger.Level;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import dev.ashlar.client.error.AshlarException;
@@ -27,7 +23,7 @@ import dev.ashlar.client.error.UnreachableException;
  * Server-sent events of a watch.
  *
  * <ol>
- *   <li>A connection that ends, breaks, or is silent for longer than three heartbeats is replaced by one to the next
+ *   <li>A connection that ends, breaks, or misses a heartbeat is replaced by one to the next
  *       endpoint, with the id of the last event that was taken: nothing is missed or seen twice.
  *   <li>When nobody can be reached for the timeout, that is the end. Each endpoint gets its share of that time.
  *   <li>The statuses 429 and 502 to 504 count as not reached. Any other error is the end too: the cursor is too old,
@@ -57,32 +53,42 @@ public final class EventStream implements AutoCloseable {
     private static final String TYPE = "text/event-stream";
     private static final Set<Integer> RETRIED = Set.of(429, 502, 503, 504);
     private static final int ERROR_BYTES_MAX = 64 << 10;
-    private static final long SILENCE_MS_MAX = 31_000;
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(31);
+
+    /** A store sends each watch a heartbeat every 10 s. */
+    private static final Duration WATCH_SILENCE_MAX = Duration.ofSeconds(15);
+
     private static final long PAUSE_MS = 250;
     private static final long TRY_MS_MIN = 1_000;
 
     private final Connection connection;
-    private final HttpClient http;
+    private final SharedHttp.Use http;
     private final String path;
     private String lastId = "";
     private Optional<String> sentToken = Optional.empty();
     /** Since when there is no connection. */
     private long aloneNanos = System.nanoTime();
 
-    private volatile long blockNanos;
-    private volatile InputStream open = InputStream.nullInputStream();
+    /** The body that is being read; null between connections. */
+    private volatile BodyStream open;
+
     private volatile boolean closed;
 
     /** @param connection its timeout is how long to try while nobody responds */
     public EventStream(Connection connection, String path) {
+        this(new SharedHttp(connection), connection, path);
+    }
+
+    /** The same on an HTTP client that has other users. */
+    public EventStream(SharedHttp http, Connection connection, String path) {
         this.connection = connection;
-        this.http = connection.newHttp();
+        this.http = http.use();
         this.path = path;
     }
 
     /** Gives every event, until it is closed; the consumer ends it by an exception, too. */
     public void read(Consumer<Event> events) throws InterruptedException {
-        readBlocks(event -> {
+        readBlocks(SILENCE_MAX, event -> {
             if (!event.name().isEmpty()) {
                 events.accept(event);
             }
@@ -94,7 +100,7 @@ public final class EventStream implements AutoCloseable {
      * watch, it resumes if it can, and otherwise throws an {@link AshlarException} with the store's code and status 0.
      */
     public void follow(Consumer<Event> events) throws InterruptedException {
-        readBlocks(event -> {
+        readBlocks(WATCH_SILENCE_MAX, event -> {
             if (event.name().equals("resync") || event.name().equals("refused")) {
                 requireResumable(event.json());
             } else if (!event.name().isEmpty() || !event.id().isEmpty()) {
@@ -116,21 +122,20 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    private void readBlocks(Consumer<Event> events) throws InterruptedException {
+    /** Whether a store has accepted the stream, and its connection has not failed since. */
+    public boolean isConnected() {
+        return open != null;
+    }
+
+    private void readBlocks(Duration silenceMax, Consumer<Event> events) throws InterruptedException {
         List<URI> endpoints = connection.endpoints();
-        ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor(EventStream::daemon);
-        try {
-            var unused = watchdog.scheduleWithFixedDelay(this::cutSilence, 1, 1, TimeUnit.SECONDS);
-            for (int next = 0; !closed; next = (next + 1) % endpoints.size()) {
-                connect(endpoints.get(next), events);
-                Thread.sleep(PAUSE_MS);
-            }
-        } finally {
-            watchdog.shutdownNow();
+        for (int next = 0; !closed; next = (next + 1) % endpoints.size()) {
+            connect(endpoints.get(next), silenceMax, events);
+            Thread.sleep(PAUSE_MS);
         }
     }
 
-    private void connect(URI endpoint, Consumer<Event> events) throws InterruptedException {
+    private void connect(URI endpoint, Duration silenceMax, Consumer<Event> events) throws InterruptedException {
         sentToken = connection.bearer();
         HttpRequest.Builder request = connection.request(endpoint, path).timeout(tryLimit());
         if (!lastId.isEmpty()) {
@@ -139,8 +144,9 @@ public final class EventStream implements AutoCloseable {
         String reason;
         boolean untrusted = false;
         try {
-            HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
-            try (InputStream body = response.body()) {
+            HttpResponse<InputStream> response =
+                    http.get().send(request.build(), headers -> new BodyStream(silenceMax));
+            try (BodyStream body = (BodyStream) response.body()) {
                 if (response.statusCode() == 200) {
                     if (!response.headers()
                             .firstValue("Content-Type")
@@ -149,11 +155,13 @@ public final class EventStream implements AutoCloseable {
                         throw JsonValue.notUnderstood(
                                 new Answer(endpoint, 200, response.headers(), body.readNBytes(80)));
                     }
-                    blockNanos = System.nanoTime();
                     open = body;
                     try {
-                        lines(body, events);
+                        if (!closed) {
+                            lines(body, events);
+                        }
                     } finally {
+                        open = null;
                         aloneNanos = System.nanoTime();
                     }
                     return;
@@ -173,6 +181,7 @@ public final class EventStream implements AutoCloseable {
             reason = endpoint + " (" + Failures.reason(broken) + ")";
             untrusted = Tls.untrusted(broken);
         }
+        Log.get().log(Level.DEBUG, "The stream " + path + " has failed: " + reason);
         if (System.nanoTime() - aloneNanos > connection.timeout().toNanos()) {
             throw new UnreachableException(
                     "no store can continue the watch: " + reason + "."
@@ -194,7 +203,6 @@ public final class EventStream implements AutoCloseable {
         List<String> data = new ArrayList<>();
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.isEmpty()) {
-                blockNanos = System.nanoTime();
                 lastId = id;
                 events.accept(new Event(id, name, String.join("\n", data)));
                 name = "";
@@ -215,31 +223,14 @@ public final class EventStream implements AutoCloseable {
         }
     }
 
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "ashlar-watchdog");
-        thread.setDaemon(true);
-        return thread;
-    }
-
-    private void cutSilence() {
-        if (System.nanoTime() - blockNanos > TimeUnit.MILLISECONDS.toNanos(SILENCE_MS_MAX)) {
-            cut();
-        }
-    }
-
-    private void cut() {
-        try {
-            open.close();
-        } catch (IOException gone) {
-            // It is what was wanted.
-        }
-    }
-
     /** Ends the reading. */
     @Override
     public void close() {
         closed = true;
-        cut();
-        Java21.shutdownNow(http);
+        BodyStream body = open;
+        if (body != null) {
+            body.abort();
+        }
+        http.close();
     }
 }

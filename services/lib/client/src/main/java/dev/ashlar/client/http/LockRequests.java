@@ -28,7 +28,7 @@ public record LockRequests(String name, String owner, String ttl) {
      * @param timeout of one call
      */
     public <E extends Exception> Answer await(Duration wait, Duration timeout, Exchange<E> exchange) throws E {
-        long sliceMs = Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 6));
+        long sliceMs = sliceMs(timeout);
         long startNanos = System.nanoTime();
         while (true) {
             long leftMs =
@@ -38,6 +38,11 @@ public record LockRequests(String name, String owner, String ttl) {
                 return response;
             }
         }
+    }
+
+    /** How long one request may wait at a store, given the timeout of a call. */
+    public static long sliceMs(Duration timeout) {
+        return Math.min(SLICE_MS_MAX, Math.max(SLICE_MS_MIN, timeout.toMillis() / 6));
     }
 
     /** Renews the lock. If the lock has expired and is free, this acquires it under a new token. */

@@ -65,11 +65,11 @@ public final class Tls {
     }
 
     /** A client that believes whom it is told to, or the authorities of the system. */
-    static HttpClient client(Optional<SSLContext> trust) {
+    static HttpClient.Builder client(Optional<SSLContext> trust) {
         HttpClient.Builder client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
         trust.ifPresent(client::sslContext);
-        return client.build();
+        return client;
     }
 
     /** Whether the certificate of the server is of an authority that is not believed. */

@@ -9,6 +9,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Sends one request to one server and reads the whole answer. Threads may share it. */
@@ -20,24 +21,33 @@ interface Transport extends AutoCloseable {
     void close();
 
     /** The client of the JDK: keeps connections, for programs. */
-    record Pooled(HttpClient http, Connection connection) implements Transport {
+    record Pooled(SharedHttp.Use http, Connection connection) implements Transport {
+        Pooled(HttpClient given, Connection connection) {
+            this(new SharedHttp(connection, Optional.of(given)).use(), connection);
+        }
+
         @Override
         public Answer send(URI endpoint, Call call, Duration limit) throws IOException, InterruptedException {
-            HttpResponse<byte[]> response = http.send(request(endpoint, call, limit), BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> response = http.get().send(request(endpoint, call, limit), BodyHandlers.ofByteArray());
             AnswerReader.requireOneLength(response.headers().allValues("Content-Length"));
             return answer(endpoint, response);
         }
 
         /** The same without waiting; the answer comes on a thread of the client. */
         CompletableFuture<Answer> begin(URI endpoint, Call call, Duration limit) {
-            return http.sendAsync(request(endpoint, call, limit), BodyHandlers.ofByteArray())
-                    .thenApply(response -> answer(endpoint, response));
+            try {
+                return http.get()
+                        .sendAsync(request(endpoint, call, limit), BodyHandlers.ofByteArray())
+                        .thenApply(response -> answer(endpoint, response));
+            } catch (IOException closed) {
+                return CompletableFuture.failedFuture(closed);
+            }
         }
 
         /** As {@link #send}, with the body as it arrives. The limit applies to the headers, and then to each read. */
         HttpResponse<InputStream> open(URI endpoint, Call call, Duration limit)
                 throws IOException, InterruptedException {
-            return http.send(request(endpoint, call, limit), headers -> new BodyStream(limit));
+            return http.get().send(request(endpoint, call, limit), headers -> new BodyStream(limit));
         }
 
         private HttpRequest request(URI endpoint, Call call, Duration limit) {
@@ -57,7 +67,7 @@ interface Transport extends AutoCloseable {
 
         @Override
         public void close() {
-            Java21.shutdownNow(http);
+            http.close();
         }
     }
 }

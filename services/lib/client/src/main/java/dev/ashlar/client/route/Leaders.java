@@ -1,7 +1,7 @@
 package dev.ashlar.client.route;
 
+import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,6 +18,7 @@ import dev.ashlar.client.http.Connection;
 import dev.ashlar.client.http.Java21;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.client.http.Route;
+import dev.ashlar.client.http.SharedHttp;
 import dev.ashlar.common.key.ShardHash;
 
 /**
@@ -45,7 +46,7 @@ public final class Leaders implements AutoCloseable {
     private static final long AGAIN_MS_MAX = 30_000;
 
     private final Connection connection;
-    private final HttpClient http;
+    private final SharedHttp.Use http;
     private final Semaphore wanted = new Semaphore(0);
     private final AtomicInteger first = new AtomicInteger();
     private final AtomicInteger nextVoter = new AtomicInteger();
@@ -78,8 +79,13 @@ public final class Leaders implements AutoCloseable {
     }
 
     public Leaders(Connection connection) {
+        this(new SharedHttp(connection), connection);
+    }
+
+    /** The same on an HTTP client that has other users. */
+    public Leaders(SharedHttp http, Connection connection) {
         this.connection = connection;
-        this.http = connection.newHttp();
+        this.http = http.use();
     }
 
     /** The way of one call for a key. */
@@ -262,7 +268,12 @@ public final class Leaders implements AutoCloseable {
 
     /** The view of one server; empty when it gives none, or belongs to another cluster. */
     private Optional<JsonValue> viewAt(URI server) throws InterruptedException {
-        Optional<JsonValue> view = LeaderMap.view(http, connection, List.of(server));
+        Optional<JsonValue> view;
+        try {
+            view = LeaderMap.view(http.get(), connection, List.of(server));
+        } catch (IOException closing) {
+            return Optional.empty();
+        }
         String id = view.map(json -> json.path("cluster_id").asText()).orElse(clusterId);
         if (id.equals(clusterId)) {
             return view;
@@ -285,6 +296,6 @@ public final class Leaders implements AutoCloseable {
                 thread.interrupt();
             }
         }
-        Java21.shutdownNow(http);
+        http.close();
     }
 }

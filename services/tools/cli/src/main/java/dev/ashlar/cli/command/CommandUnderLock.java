@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-import dev.ashlar.client.Fence;
 import dev.ashlar.client.HeldLock;
 import dev.ashlar.client.error.AshlarException;
 
@@ -37,9 +36,9 @@ final class CommandUnderLock {
 
     private final CountDownLatch released = new CountDownLatch(1);
 
-    CommandUnderLock(HeldLock lock, Duration ttl, PrintStream err) {
+    CommandUnderLock(HeldLock lock, PrintStream err) {
         this.lock = lock;
-        this.third = ttl.dividedBy(3);
+        this.third = lock.ttl().dividedBy(3);
         this.err = err;
     }
 
@@ -62,7 +61,8 @@ final class CommandUnderLock {
     private Process start(List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         CallerLocale.restore(builder.environment());
-        builder.environment().put("ASHLAR_FENCING", new Fence(lock.name(), lock.fencingToken()).header());
+        builder.environment().put("ASHLAR_FENCING", lock.fence().header());
+        lock.key().ifPresent(key -> builder.environment().put("ASHLAR_IF_REVISION", key + "=" + lock.fencingToken()));
         try {
             return builder.start();
         } catch (IOException e) {

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 import dev.ashlar.cli.CliException;
@@ -50,6 +51,7 @@ public final class LockCommand implements Command {
                         "With a COMMAND the lock is renewed while the command runs, and released when it exits; the exit code is"
                                 + " the command's.",
                         "The command gets the fencing token in ASHLAR_FENCING; send it with writes as the header Ashlar-Fencing.",
+                        "In a keyspace the lock is the key NAME.lock with a lease, and a renewal keeps its first TTL. Fence writes there with `ashlar txn --if-revision \"$ASHLAR_IF_REVISION\"`.",
                         "If the lock is lost or cannot be renewed for two thirds of its TTL, or if ashlar itself is terminated, the command and its child processes get SIGTERM, and SIGKILL a sixth of the TTL later.")
                 .argument("NAME", "The lock: any name of 1 to 1024 bytes of UTF-8.")
                 .rest("COMMAND", "What to run, after --.")
@@ -110,8 +112,12 @@ public final class LockCommand implements Command {
                                     : ValuePreview.printable(name) + " released");
             return ExitCode.OK.number();
         }
-        Answer held = acquire(who);
-        return command.isEmpty() ? tell(JsonValue.of(held)) : run(who);
+        JsonValue held = acquire(who);
+        return command.isEmpty() ? tell(held) : run(who);
+    }
+
+    private Optional<KeyspaceLock> inKeyspace() {
+        return root.namedKeyspace().map(_ -> new KeyspaceLock(root.client(), name));
     }
 
     private Integer tell(JsonValue held) {
@@ -126,11 +132,10 @@ public final class LockCommand implements Command {
     }
 
     private Integer tellHolder() throws InterruptedException {
-        Answer response = root.stores().send(Call.get(Paths.lock(name)));
-        if (!response.ok()) {
-            throw Problem.of(response);
-        }
-        JsonValue holder = JsonValue.of(response);
+        Optional<KeyspaceLock> keyed = inKeyspace();
+        JsonValue holder = keyed.isPresent()
+                ? keyed.get().holder()
+                : JsonValue.of(root.stores().ask(Call.get(Paths.lock(name))));
         root.terminal()
                 .out()
                 .println(
@@ -145,19 +150,26 @@ public final class LockCommand implements Command {
         return ExitCode.OK.number();
     }
 
-    private Answer acquire(String who) throws InterruptedException {
+    private JsonValue acquire(String who) throws InterruptedException {
+        Duration waitLimit = Duration.ofMillis(Durations.ms("--wait", wait));
+        Optional<KeyspaceLock> keyed = inKeyspace();
+        if (keyed.isPresent()) {
+            return keyed.get().acquire(who, Duration.ofMillis(ttlMs), waitLimit);
+        }
         Answer response = new LockRequests(name, who, ttl)
-                .await(
-                        Duration.ofMillis(Durations.ms("--wait", wait)),
-                        Duration.ofMillis(root.timeoutMs()),
-                        root.stores()::send);
+                .await(waitLimit, Duration.ofMillis(root.timeoutMs()), root.stores()::send);
         if (!response.ok()) {
             throw Problem.of(response);
         }
-        return response;
+        return JsonValue.of(response);
     }
 
     private void release(String who) throws InterruptedException {
+        Optional<KeyspaceLock> keyed = inKeyspace();
+        if (keyed.isPresent()) {
+            keyed.get().release(who);
+            return;
+        }
         Answer response = root.stores().send(new LockRequests(name, who, ttl).release());
         // When nobody holds it after a try without a response, it was that try which released it.
         if (!response.ok() && !response.perhapsDone()) {
@@ -173,7 +185,7 @@ public final class LockCommand implements Command {
             HeldLock lock = client.lock(name, who, time, Duration.ZERO)
                     .orElseThrow(() ->
                             new CliException(ExitCode.REFUSED, "the lock was lost before the command could begin"));
-            return new CommandUnderLock(lock, time, root.terminal().err()).run(command);
+            return new CommandUnderLock(lock, root.terminal().err()).run(command);
         } catch (IOException e) {
             throw Arguments.notStarted(e);
         }

@@ -1,0 +1,170 @@
+package dev.ashlar.client;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.Log;
+import dev.ashlar.client.http.Utf8;
+import dev.ashlar.common.error.ErrorCode;
+
+/**
+ * A candidate in an election. Of all candidates with the same election name, at most one is the leader at a time. The
+ * candidate campaigns until it is closed, also after a lost leadership and after any error.
+ *
+ * <pre>{@code
+ * Election election = ashlar.election("{report}leader", podName, Duration.ofSeconds(10));
+ * ...
+ * election.leadership().ifPresent(term -> ashlar.put("{report}last", report(), WriteOptions.NONE.holding(term)));
+ * }</pre>
+ *
+ * <p>The leader holds the {@linkplain AshlarClient#lock(String, Duration, Duration) lock} with the election's name. A pause of
+ * the process can outlast that lock at any moment, so the leader should {@linkplain WriteOptions#holding(HeldLock) fence} its
+ * writes. This class is thread-safe.
+ *
+ * @see AshlarClient#election(String, String, Duration, Listener)
+ * @since 0.6.0
+ */
+public final class Election implements AutoCloseable {
+    /**
+     * Receives the changes of a candidate's leadership. The two methods are called in turn on the election's thread. They should
+     * return promptly: start the leader's work on another thread.
+     */
+    public interface Listener {
+        /**
+         * Called when the candidate has become the leader. If this method throws, the candidate resigns and campaigns again.
+         *
+         * @param term the lock of this leadership, which the election renews; release it to resign
+         */
+        void elected(HeldLock term);
+
+        /**
+         * Called once after each {@link #elected}, when the leadership is lost or may be, or when the election is closed. In the
+         * last case no other candidate is elected before this method returns.
+         *
+         * @param term the lock of the leadership, with the {@linkplain HeldLock#lossCause cause} if it was lost
+         */
+        void deposed(HeldLock term);
+    }
+
+    static final Listener NO_LISTENER = new Listener() {
+        @Override
+        public void elected(HeldLock term) {}
+
+        @Override
+        public void deposed(HeldLock term) {}
+    };
+
+    /** The owner of the lock is the candidate with a suffix, so that two candidates of one name cannot share a term. */
+    private static final String SUFFIX = "/[0-9a-f-]{36}$";
+
+    private static final int CANDIDATE_BYTES_MAX = 200;
+
+    /** How long a failure can still be reported after the cluster has recovered. */
+    private static final Duration WAIT = Duration.ofSeconds(5);
+
+    private final Locks locks;
+    private final Supervisor supervisor;
+    private final String name;
+    private final String candidate;
+    private final Duration ttl;
+    private final Listener listener;
+    private volatile HeldLock term;
+
+    /** Changes only after a term, so that a retry finds a lock that a request with an unknown outcome has acquired. */
+    private String owner;
+
+    Election(Locks locks, Supervisor supervisor, String name, String candidate, Duration ttl, Listener listener) {
+        if (candidate.isEmpty() || Utf8.bytes(candidate).length > CANDIDATE_BYTES_MAX) {
+            throw AshlarException.notSent(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "the name of a candidate has 1 to " + CANDIDATE_BYTES_MAX + " bytes of UTF-8");
+        }
+        this.locks = locks;
+        this.supervisor = supervisor;
+        this.name = name;
+        this.candidate = candidate;
+        this.ttl = ttl;
+        this.listener = listener;
+        this.owner = newOwner();
+        locks.check(name, owner, ttl);
+    }
+
+    private String newOwner() {
+        return candidate + "/" + UUID.randomUUID();
+    }
+
+    void campaign() {
+        Optional<HeldLock> won = Optional.empty();
+        while (won.isEmpty() && !supervisor.isClosed()) {
+            won = locks.acquire(name, owner, false, ttl, WAIT);
+            if (won.isEmpty()) {
+                supervisor.succeeded();
+            }
+        }
+        won.ifPresent(this::lead);
+    }
+
+    private void lead(HeldLock lock) {
+        owner = newOwner();
+        supervisor.hold(
+                lock.hold(),
+                () -> {
+                    term = lock;
+                    log("leads", lock);
+                    listener.elected(lock);
+                },
+                () -> {
+                    term = null;
+                    log("no longer leads", lock);
+                    listener.deposed(lock);
+                });
+    }
+
+    private void log(String change, HeldLock lock) {
+        Log.get()
+                .log(
+                        Level.INFO,
+                        () -> candidate + " " + change + " " + name + ", fencing token " + lock.fencingToken());
+    }
+
+    /**
+     * Returns the lock of the current leadership, for fenced writes. This method sends no request.
+     *
+     * @return the lock, or empty unless this candidate is certainly the leader
+     */
+    public Optional<HeldLock> leadership() {
+        return Optional.ofNullable(term).filter(lock -> lock.hold().isValid());
+    }
+
+    /** Returns whether this candidate is certainly the leader at this moment. This method sends no request. */
+    public boolean isLeader() {
+        return leadership().isPresent();
+    }
+
+    /**
+     * Reads the name of the current leader from the cluster.
+     *
+     * @return the name of the candidate that leads, or empty if none does
+     * @throws AshlarException if the cluster cannot be read
+     */
+    public Optional<String> leader() {
+        return locks.holder(name).map(holder -> holder.owner().replaceFirst(SUFFIX, ""));
+    }
+
+    /** Returns the error that keeps this candidate from campaigning, or empty if it leads or waits for its turn. */
+    public Optional<RuntimeException> failure() {
+        return supervisor.failure();
+    }
+
+    /**
+     * Leaves the election. A leader calls {@link Listener#deposed} and then releases its lock, so that another candidate takes
+     * over at once. This method waits up to 15 s for both, also on an interrupted thread.
+     */
+    @Override
+    public void close() {
+        supervisor.close();
+    }
+}

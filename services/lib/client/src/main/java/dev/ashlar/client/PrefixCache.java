@@ -1,0 +1,178 @@
+package dev.ashlar.client;
+
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+import dev.ashlar.client.error.AshlarException;
+import dev.ashlar.client.http.Log;
+import dev.ashlar.common.Limits;
+
+/**
+ * A copy in memory of the keys below a prefix, which follows their changes until it is closed. After any error, such as an outage,
+ * a compaction or a refused token, the cache keeps its last view and lists the keys again.
+ *
+ * <pre>{@code
+ * PrefixCache config = ashlar.cache("config/");
+ * if (!config.awaitLoaded(Duration.ofSeconds(30))) { ... }
+ * Entry url = config.view().get("config/db.url");
+ * }</pre>
+ *
+ * <p>A view has each transaction either whole or not at all, but one view may follow several transactions. One exception exists
+ * for a prefix whose keys do not fit a page of a list (10,000): right after a list, a view may lack a key that a transaction
+ * created and another deleted during that list. Each view is a copy of the map, so a cache suits thousands of keys, not
+ * millions. This class is thread-safe.
+ *
+ * @see AshlarClient#cache(String, Consumer)
+ * @since 0.6.0
+ */
+public final class PrefixCache implements AutoCloseable {
+    /** The state of a cache. */
+    public enum State {
+        /** The cache has no view yet. */
+        LOADING,
+        /** The cache is connected to a store, and receives changes. A store that freezes is noticed after 15 s. */
+        CURRENT,
+        /** The cache is reconnecting or listing again, so its view may be out of date. */
+        STALE,
+        /** The cache is closed, and keeps its last view. */
+        CLOSED
+    }
+
+    /** Changes that have arrived together share one view, up to this number. */
+    private static final int CHANGES_PER_VIEW_MAX = 1_000;
+
+    private final AshlarClient client;
+    private final Supervisor supervisor;
+    private final String prefix;
+    private final Duration timeout;
+    private final Consumer<? super SortedMap<String, Entry>> listener;
+    private volatile SortedMap<String, Entry> view;
+
+    /** The watch that {@link #view} follows; null while the cache lists or fails. */
+    private volatile Watch following;
+
+    PrefixCache(
+            AshlarClient client,
+            Supervisor supervisor,
+            String prefix,
+            Duration timeout,
+            Consumer<? super SortedMap<String, Entry>> listener) {
+        this.client = client;
+        this.supervisor = supervisor;
+        this.prefix = prefix;
+        this.timeout = timeout;
+        this.listener = listener;
+    }
+
+    void follow() throws InterruptedException {
+        try (Watch watch = client.watch(prefix)) {
+            Scan all = Scan.prefix(prefix).pages(Limits.SCAN_LIMIT_MAX);
+            Mirror mirror = new Mirror(
+                    client.scan(all).toList(), client.scan(all.withoutValues()).toList(), client::get);
+            while (!supervisor.isClosed()) {
+                mirror.nextView().ifPresent(next -> publish(next, watch));
+                if (!supervisor.isClosed()) {
+                    takeChanges(watch, mirror);
+                }
+            }
+        } finally {
+            following = null;
+        }
+    }
+
+    private void takeChanges(Watch watch, Mirror mirror) throws InterruptedException {
+        Optional<Change> change = watch.poll(timeout);
+        if (change.isEmpty() && !mirror.isConsistent()) {
+            throw new AshlarException("stale", 0, "the watch has not caught up with the list of the keys.");
+        }
+        for (int taken = 1; change.isPresent(); taken++) {
+            if (!watch.marksComplete()) {
+                throw new AshlarException(
+                        "not_understood", 0, "a store does not mark the end of a transaction. Upgrade it to 0.5.0.");
+            }
+            mirror.add(change.get(), watch.isComplete());
+            change = taken < CHANGES_PER_VIEW_MAX ? watch.poll(Duration.ZERO) : Optional.empty();
+        }
+    }
+
+    private void publish(SortedMap<String, Entry> next, Watch watch) {
+        boolean differs = view == null || !hasSameValues(view, next);
+        view = next;
+        following = watch;
+        supervisor.succeeded();
+        if (differs) {
+            try {
+                listener.accept(next);
+            } catch (RuntimeException failed) {
+                Log.get().log(Level.WARNING, () -> "The listener of the cache of " + prefix + " has failed", failed);
+            }
+        }
+    }
+
+    private static boolean hasSameValues(SortedMap<String, Entry> before, SortedMap<String, Entry> after) {
+        return before.size() == after.size()
+                && after.values().stream().allMatch(entry -> {
+                    Entry old = before.get(entry.key());
+                    return old != null && Arrays.equals(old.value(), entry.value());
+                });
+    }
+
+    /**
+     * Returns the latest view. This method sends no request. In a keyspace, an entry that has changed since the last list has no
+     * content type.
+     *
+     * @return an immutable map from whole keys to their entries
+     * @throws IllegalStateException if the cache has never been {@linkplain #awaitLoaded loaded}
+     */
+    public SortedMap<String, Entry> view() {
+        SortedMap<String, Entry> latest = view;
+        if (latest == null) {
+            throw new IllegalStateException(
+                    "the cache of '" + prefix + "' has not been loaded: call awaitLoaded first",
+                    failure().orElse(null));
+        }
+        return latest;
+    }
+
+    /**
+     * Waits until the cache has its first view.
+     *
+     * @return false if the time has elapsed or the cache was closed before that; see {@link #failure}
+     * @throws InterruptedException if the thread is interrupted while it waits
+     */
+    public boolean awaitLoaded(Duration limit) throws InterruptedException {
+        return supervisor.awaitFirstSuccess(limit) && isLoaded();
+    }
+
+    /** Returns whether the cache has a view. Once it has one, it never loses it. */
+    public boolean isLoaded() {
+        return view != null;
+    }
+
+    /** Returns the state of this cache. */
+    public State state() {
+        if (supervisor.isClosed()) {
+            return State.CLOSED;
+        }
+        if (view == null) {
+            return State.LOADING;
+        }
+        Watch watch = following;
+        return watch != null && watch.isConnected() ? State.CURRENT : State.STALE;
+    }
+
+    /** Returns the error after which the cache lists the keys again, or empty once that has succeeded. */
+    public Optional<RuntimeException> failure() {
+        return supervisor.failure();
+    }
+
+    /** Stops following the changes, and waits for a listener that is running. */
+    @Override
+    public void close() {
+        supervisor.close();
+    }
+}
