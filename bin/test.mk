@@ -1,6 +1,6 @@
 # The suites of `make test SUITE=...`, which docs/testing.md describes: included by the Makefile.
 
-TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns operations release old-release histories contract etcd etcd-long etcd-programs native dist fresh
+TEST_SUITES := default all rest modules acceptance quick faults partial-faults campaigns operations release old-release histories contract example etcd etcd-long etcd-programs native dist fresh
 .PHONY: $(TEST_SUITES:%=test-%) test-measure drills
 
 CLEAR_REPORTS = @rm -rf services/*/target/surefire-reports services/*/*/target/surefire-reports
@@ -121,6 +121,14 @@ SEED ?= 25
 
 test-contract: build
 	@services/tests/acceptance/src/contract/run --examples $(EXAMPLES) --seed $(SEED)
+
+# The Quarkus example, built against the installed client. NATIVE_EXAMPLE=1 makes it a native executable (GRAALVM_HOME).
+test-example: TESTS = QuarkusExampleTest
+test-example: $(PROGRAMS) install-client
+	$(CLEAR_REPORTS)
+	env -u ASHLAR_ENDPOINT $(MVN) -q -f docs/examples/quarkus -Dquarkus.analytics.disabled package \
+	  $(if $(NATIVE_EXAMPLE),-Dquarkus.native.enabled -Dquarkus.native.additional-build-args-append=-Ob)
+	$(call tagged,example,$(ON_NATIVE) $(if $(NATIVE_EXAMPLE),-Dashlar.example.native=true))
 
 test-etcd: $(PROGRAMS)
 	$(CLEAR_REPORTS)

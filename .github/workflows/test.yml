@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test, lint, test SUITE=rest, test SUITE=faults, test SUITE=release]
+        target: [test, lint, test SUITE=rest, test SUITE=faults, test SUITE=example, test SUITE=release]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -29,6 +29,7 @@ class VersionTest {
     @Test
     void documentsNameTheVersion() throws IOException {
         assertThat(read("docs/CHANGELOG.md")).contains("\n## " + current() + "\n");
+        assertThat(read("docs/examples/quarkus/pom.xml")).contains("<version>" + current() + "</version>");
         assertThat(read("docs/clients.md")).contains("<version>" + current() + "</version>");
     }
 
