@@ -44,8 +44,8 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         }
         Optional<LeaderSeen> leader = observed.leader(shard.shard(), nowMs);
         if (observed.isDamaged(shard.shard(), replica.replica())) {
-            // A damaged replica may store entries although it applies none and is not reported. Only its leader knows.
-            return VoterHealth.of(leader.flatMap(this::evidence).orElse(List.of()), replica.replica())
+            return leader.flatMap(known -> replicationOfDamaged(replica, known))
+                    .orElse(VoterHealth.UNCONFIRMED)
                     .withAlarms(seen.get().alarms(), shard.shard())
                     .withDamage();
         }
@@ -100,6 +100,14 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         return voters - stalled.size() < needed ? stalled : List.of();
     }
 
+    /** Whether the leader's store reports, but without evidence of the members, as release 0.3.0 does. */
+    public boolean leaderLacksEvidence() {
+        return leaderReplica()
+                .flatMap(this::report)
+                .filter(report -> report.is(ReplicaRole.LEADER) && report.progress() == null)
+                .isPresent();
+    }
+
     private boolean storesNothing(ReplicaRecord voter) {
         return running(voter)
                         .filter(seen -> seen.alarms().contains(Alarms.DISK_FULL))
@@ -117,6 +125,18 @@ public record ShardHealth(ClusterState state, ShardRecord shard, Observed observ
         return observed.leader(shard.shard(), nowMs).flatMap(this::evidence).orElse(List.of()).stream()
                 .filter(member -> member.replica() == replica.replica())
                 .findFirst();
+    }
+
+    /**
+     * A witness may store entries although it applies none and is not reported, so only its leader knows. A replica that
+     * has diverged runs and reports as any other.
+     */
+    private Optional<VoterHealth> replicationOfDamaged(ReplicaRecord replica, LeaderSeen leader) {
+        return evidence(leader)
+                .map(members -> VoterHealth.of(members, replica.replica()))
+                .or(() -> report(replica)
+                        .filter(_ -> observed.hasDiverged(shard.shard(), replica.replica()))
+                        .map(own -> replication(own, leader)));
     }
 
     private VoterHealth replication(ReplicaReport own, LeaderSeen leader) {

@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -30,7 +33,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Simulated histories with {@code -Dsim.histories=N} seeds: stores register, die, return, lose disks, are slow and
- * leave for good; shards elect leaders and change members; coordinators fail over. A failing seed is printed;
+ * leave for good; replicas are damaged or diverge; shards elect leaders and change members; coordinators fail over.
+ * All failing seeds are printed;
  * {@code -Dsim.seed=N} runs only that one.
  */
 @Tag("slow") // It takes hundreds of seeds to reach every kind of change and every planted bug.
@@ -51,16 +55,12 @@ class SeededHistoriesTest {
             play(only, Transition::apply, StoreOrders::ordersFor);
             return;
         }
-        Map<String, Integer> ended = new TreeMap<>();
-        int registrations = 0;
-        List<SimulatedCluster> played = LongStream.range(0, HISTORIES)
-                .parallel()
-                .mapToObj(seed -> play(seed, Transition::apply, StoreOrders::ordersFor))
-                .toList();
-        for (SimulatedCluster cluster : played) {
-            cluster.ended.forEach((kind, count) -> ended.merge(kind, count, Integer::sum));
-            registrations += cluster.registrations();
-        }
+        Series series = new Series(HISTORIES, Transition::apply);
+        assertThat(series.failures.keySet())
+                .withFailMessage(series::describeFailures)
+                .isEmpty();
+        Map<String, Integer> ended = series.ended;
+        int registrations = series.registrations.get();
         System.out.printf("%d histories, %d registrations, changes ended: %s%n", HISTORIES, registrations, ended);
         // The histories prove something only if enough happens in them.
         assertThat(registrations).isGreaterThan(HISTORIES * 4);
@@ -73,6 +73,43 @@ class SeededHistoriesTest {
                 ShardChange.ADD,
                 ShardChange.REMOVE)) {
             assertThat(ended.getOrDefault(kind, 0)).as(kind).isGreaterThan(HISTORIES / 100);
+        }
+    }
+
+    @Test
+    void aSeriesReportsAllItsFailingSeeds() {
+        Series series = new Series(4, (_, _) -> {
+            throw new IllegalStateException("bug");
+        });
+
+        assertThat(series.describeFailures()).contains("[0, 1, 2, 3]", "seed 0: ", "seed 3: ");
+    }
+
+    /** The results of the first seeds, all of which are played whether or not one fails. */
+    private static final class Series {
+        private static final int DESCRIBED_MAX = 10;
+
+        final Map<Long, AssertionError> failures = new ConcurrentSkipListMap<>();
+        final Map<String, Integer> ended = new ConcurrentSkipListMap<>();
+        final AtomicInteger registrations = new AtomicInteger();
+
+        Series(int seeds, SimulatedCluster.Rules rules) {
+            LongStream.range(0, seeds).parallel().forEach(seed -> {
+                try {
+                    SimulatedCluster cluster = play(seed, rules, StoreOrders::ordersFor);
+                    cluster.ended.forEach((kind, count) -> ended.merge(kind, count, Integer::sum));
+                    registrations.addAndGet(cluster.registrations());
+                } catch (AssertionError failed) {
+                    failures.put(seed, failed);
+                }
+            });
+        }
+
+        String describeFailures() {
+            return failures.values().stream()
+                    .limit(DESCRIBED_MAX)
+                    .map(AssertionError::getMessage)
+                    .collect(Collectors.joining("\n\n", "failing seeds: " + failures.keySet() + "\n\n", ""));
         }
     }
 
@@ -132,6 +169,9 @@ class SeededHistoriesTest {
             cluster.run(FAULTY_SECONDS, true);
             cluster.heal();
             cluster.settle(SETTLE_SECONDS_MAX);
+            if (cluster.upgradeIfNeeded()) {
+                cluster.settle(SETTLE_SECONDS_MAX);
+            }
             cluster.checkConverged();
             return cluster;
         } catch (AssertionError | RuntimeException failed) {

@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.placement;
 
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +49,30 @@ class ShardFactsTest {
                 .keepsQuorum(shard.voters().stream()
                         .filter(voter -> !voter.store().equals(id("c")))
                         .toList());
+
+        assertThat(permitted).isEqualTo(removed);
+    }
+
+    /** Release 0.3.0 reports no progress. The removal of c leaves a and b. */
+    @ParameterizedTest
+    @CsvSource({"its checksum at index 7 differs, true", "a bad block, false"})
+    void withoutTheLeadersEvidenceADivergedVoterCountsByItsReportButNoWitness(String damageOfB, boolean removed) {
+        ClusterState state = placed(withStores(1, 3, "a", "b", "c"), "a b c");
+        ShardRecord shard = state.shards().get(0);
+        Observed seen = Fixtures.steady(state, "a");
+        Observed observed = new Observed(
+                seen.leadingSinceMs(),
+                seen.stores(),
+                seen.leaders(),
+                seen.members(),
+                Map.of(),
+                Map.of(),
+                Map.of(),
+                Map.of(0, Map.of(2L, damageOfB, 3L, "a bad block")),
+                Map.of());
+
+        boolean permitted = new ShardFacts(state, shard, observed, NOW)
+                .mayRemove(shard.replica(3).orElseThrow());
 
         assertThat(permitted).isEqualTo(removed);
     }
