@@ -9,7 +9,7 @@ metadata:
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [store], verbs: [get, patch]}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get]}
-  - {apiGroups: [''], resources: [events], verbs: [create]}
+  - {apiGroups: [''], resources: [events], verbs: [create, list]}
   - {apiGroups: [''], resources: [configmaps], resourceNames: [rollout-record], verbs: [get, create, patch]}
   - apiGroups: ['']
     resources: [persistentvolumeclaims]

@@ -6,7 +6,8 @@ metadata:
 rules:
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [store], verbs: [get, patch]}
   - {apiGroups: [apps], resources: [statefulsets], resourceNames: [coordinator], verbs: [get]}
-  - {apiGroups: [''], resources: [events], verbs: [create]}
+  # Only an event tells why the API server has refused a pod.
+  - {apiGroups: [''], resources: [events], verbs: [create, list]}
   # The record of verdicts. The coordinator creates it, so that no sync or prune touches it.
   - {apiGroups: [''], resources: [configmaps], resourceNames: [rollout-record], verbs: [get, create, patch]}
   - apiGroups: ['']

@@ -23,6 +23,8 @@ import dev.ashlar.access.peer.Responses;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.coordinator.group.ClusterGroup;
+import dev.ashlar.node.kubernetes.KubernetesApi;
+import dev.ashlar.node.kubernetes.OwnStatefulSet;
 
 /**
  * Client of the safe stop: asks the leading coordinator, which may be this one, whether this process may stop. The
@@ -33,7 +35,8 @@ import dev.ashlar.coordinator.group.ClusterGroup;
  *   <li>the group has had no leader for {@link #LEADERLESS_MS}: there is no majority to protect;
  *   <li>it led while the whole cluster shut down, and has lost its majority by letting the others stop;
  *   <li>the leader responds with {@code 404}: this coordinator is no longer a member, or the leader's version has no safe
- *       stop.
+ *       stop;
+ *   <li>its StatefulSet {@linkplain OwnStatefulSet#isReplaced was replaced}. Only a pod with a token can tell.
  * </ol>
  *
  * <p>Blocks; used by the thread that stops the process.
@@ -42,6 +45,7 @@ import dev.ashlar.coordinator.group.ClusterGroup;
 public class OwnStop {
     private static final int TIMEOUT_MS = 3_000;
     private static final long LEADERLESS_MS = 60_000;
+    private static final long READ_SET_EVERY_MS = 10_000;
     private static final int NOT_FOUND = 404;
 
     private final CoordinatorNode node;
@@ -49,6 +53,8 @@ public class OwnStop {
     private final ObjectMapper json;
     private final Access access;
     private final HttpClient http;
+    private final OwnStatefulSet set;
+    private long readSetAtNanos = System.nanoTime();
     private long ledNanos = System.nanoTime();
 
     @Inject
@@ -57,12 +63,27 @@ public class OwnStop {
         this.stops = stops;
         this.json = json;
         this.access = access;
+        this.set = new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.account(System.getenv()));
         this.http = access.client(
                 vertx, new HttpClientOptions().setConnectTimeout(TIMEOUT_MS).setMaxPoolSize(1));
     }
 
-    /** The leader's current response. */
+    /** Whether this process may stop now. */
     public GateAnswer ask() throws InterruptedException {
+        GateAnswer answer = askLeader();
+        return !answer.reasons().isEmpty() && isReplaced() ? GateAnswer.of(List.of()) : answer;
+    }
+
+    private boolean isReplaced() throws InterruptedException {
+        if (System.nanoTime() - readSetAtNanos < 0) {
+            return false;
+        }
+        boolean isReplaced = set.isReplaced(node.name().replaceFirst("-\\d+$", ""));
+        readSetAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(READ_SET_EVERY_MS);
+        return isReplaced;
+    }
+
+    private GateAnswer askLeader() throws InterruptedException {
         Optional<CoordinatorNode.Running> running = node.running();
         if (running.isEmpty() || node.exitCode() != 0 || isBroken(running.get().group())) {
             return GateAnswer.of(List.of());

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -16,6 +17,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 /** Enlarges the stores' claims to the size in an annotation, since a StatefulSet's claim template cannot change. */
 record Disks(Resources resources) {
     private static final String SIZE = "ashlar.dev/disk-size";
+
+    /** Annotation of a claim: the size that was last requested, and the time in seconds since 1970, such as "10Gi 17". */
+    private static final String REQUESTED = RolloutStatus.PREFIX + "requested";
+
+    private static final Set<String> ERROR_CONDITIONS = Set.of("ControllerResizeError", "NodeResizeError");
     private static final int MESSAGE_CHARS_MAX = 500;
     private static final Pattern QUANTITY =
             Pattern.compile("(\\d{1,24}(?:\\.\\d{1,9})?(?:[eE]\\d{1,2})?)([KMGTPE]i|[mkMGTPE]?)");
@@ -40,6 +46,15 @@ record Disks(Resources resources) {
                     RolloutStatus.PREFIX + "disks-message", message);
         }
 
+        /** The status in the annotations, if it is about this size and final. */
+        static Optional<Status> settled(String size, Map<String, String> annotations) {
+            String message = annotations.getOrDefault(RolloutStatus.PREFIX + "disks-message", "");
+            return Stream.of(new Status(size, State.READY, ""), new Status(size, State.REFUSED, message))
+                    .filter(status -> status.annotations().entrySet().stream()
+                            .allMatch(field -> field.getValue().equals(annotations.getOrDefault(field.getKey(), ""))))
+                    .findFirst();
+        }
+
         /** Empty if all claims have their size. */
         String sentence() {
             return switch (state) {
@@ -58,7 +73,7 @@ record Disks(Resources resources) {
     }
 
     /** Requests the size for each claim that lacks it. */
-    Result grow(JsonNode set) throws InterruptedException {
+    Result grow(JsonNode set, long nowS) throws InterruptedException {
         String size = Resources.annotations(set).getOrDefault(SIZE, "");
         Status worst = new Status(size, State.READY, "");
         if (size.isEmpty()) {
@@ -74,7 +89,7 @@ record Disks(Resources resources) {
             String name = "data-" + store;
             Status status;
             try {
-                status = grow(name, size);
+                status = grow(name, size, Resources.annotations(set), nowS);
             } catch (Resources.Refused refusal) {
                 status = refused(name, size, refusal.reason());
             } catch (IOException failed) {
@@ -88,9 +103,17 @@ record Disks(Resources resources) {
         return new Result(worst, readyStores);
     }
 
-    private Status grow(String name, String size) throws IOException, InterruptedException {
+    private Status grow(String name, String size, Map<String, String> annotations, long nowS)
+            throws IOException, InterruptedException {
         String path = resources.corePath("persistentvolumeclaims/" + name);
-        Optional<JsonNode> found = resources.get(path);
+        Optional<JsonNode> found;
+        try {
+            found = resources.get(path);
+        } catch (Resources.Refused refusal) {
+            throw refusal;
+        } catch (IOException unreadable) {
+            return Status.settled(size, annotations).orElseThrow(() -> unreadable);
+        }
         if (found.isEmpty()) {
             return new Status(size, State.GROWING, name + " does not exist yet");
         }
@@ -105,17 +128,50 @@ record Disks(Resources resources) {
         if (!isBound) {
             return new Status(size, State.GROWING, name + " is not bound yet");
         }
-        boolean isInfeasible =
-                claim.at("/status/allocatedResourceStatuses/storage").asText().endsWith("Infeasible");
-        // Kubernetes lets a request that the driver cannot meet be lowered again.
-        if (surplus < 0 || (surplus > 0 && isInfeasible)) {
+        Status growing = new Status(size, State.GROWING, name + " has " + capacity + conditions(claim));
+        Optional<Long> requestedS = requestedS(claim, size);
+        // Kubernetes lets a request be lowered again, to any size above the capacity.
+        if (surplus != 0 || requestedS.isEmpty()) {
             ObjectNode patch = resources.json().createObjectNode();
             patch.withObject("/spec/resources/requests").put("storage", size);
+            patch.withObject("/metadata/annotations").put(REQUESTED, size + " " + nowS);
             resources.patch(path, claim, patch);
-        } else if (isInfeasible) {
-            return refused(name, size, "the size is infeasible" + conditions(claim));
+            return growing;
         }
-        return new Status(size, State.GROWING, name + " has " + capacity + conditions(claim));
+        return failure(claim, size, nowS - requestedS.get(), RolloutSettings.timeoutS(annotations))
+                .map(why -> refused(name, size, why + conditions(claim)))
+                .orElse(growing);
+    }
+
+    private static Optional<Long> requestedS(JsonNode claim, String size) {
+        return Optional.ofNullable(Resources.annotations(claim).get(REQUESTED))
+                .filter(text -> text.matches(Pattern.quote(size) + " \\d{1,18}"))
+                .map(text -> Long.parseLong(text.substring(size.length() + 1)));
+    }
+
+    /** Why a claim that requests the size does not get it; empty while it may. */
+    private static Optional<String> failure(JsonNode claim, String size, long waitedS, long timeoutS) {
+        JsonNode attempted = claim.at("/status/allocatedResources/storage");
+        String progress = claim.at("/status/allocatedResourceStatuses/storage").asText();
+        // After a correction, the status is about the earlier size until the resizer tries again.
+        if (attempted.isMissingNode() || bytes(attempted.asText()).compareTo(bytes(size)) == 0) {
+            if (progress.endsWith("Infeasible")) {
+                return Optional.of("the size is infeasible");
+            }
+            if (trueConditions(claim)
+                    .anyMatch(condition ->
+                            ERROR_CONDITIONS.contains(condition.path("type").asText()))) {
+                return Optional.of("the expansion has failed");
+            }
+        }
+        if (waitedS < timeoutS) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                progress.isEmpty() && trueConditions(claim).findAny().isEmpty()
+                        ? "no resizer has acted in " + timeoutS + " s; the driver of the StorageClass '"
+                                + claim.at("/spec/storageClassName").asText() + "' may be unable to expand volumes"
+                        : "the expansion has not ended in " + timeoutS + " s");
     }
 
     private static Status refused(String name, String size, String why) {
@@ -124,14 +180,18 @@ record Disks(Resources resources) {
     }
 
     private static String conditions(JsonNode claim) {
-        return claim.at("/status/conditions")
-                .valueStream()
-                .filter(condition -> condition.path("status").asText().equals("True"))
+        return trueConditions(claim)
                 .map(condition -> "; "
                         + condition
                                 .path(condition.has("message") ? "message" : "type")
                                 .asText())
                 .collect(Collectors.joining());
+    }
+
+    private static Stream<JsonNode> trueConditions(JsonNode claim) {
+        return claim.at("/status/conditions")
+                .valueStream()
+                .filter(condition -> condition.path("status").asText().equals("True"));
     }
 
     /** The value of a Kubernetes quantity, or 0 for other text. The API server turns 1.1Gi into thousandths of bytes. */

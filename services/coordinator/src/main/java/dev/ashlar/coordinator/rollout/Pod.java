@@ -9,7 +9,7 @@ import dev.ashlar.coordinator.rollout.verdict.PodSample;
  *
  * @param uid empty if the pod is missing
  * @param state as in {@code PodSample}, or {@link #STOPPED}
- * @param cause why the pod has crashed or cannot start, as far as Kubernetes tells; or empty
+ * @param cause why the pod has crashed, cannot start or cannot be created, as far as Kubernetes tells; or empty
  * @param hasLostNode whether its node is unreachable, or has ended its container, as by a reboot
  * @param isInherited whether it is older than the StatefulSet, which has adopted it
  * @param ports the container's ports by name
@@ -31,7 +31,12 @@ record Pod(
     static final String STOPPED = "SchedulingGated";
 
     static Pod missing(int ordinal) {
-        return new Pod(ordinal, "", "", "missing", 0, "", false, false, "", "", Map.of());
+        return missing(ordinal, "");
+    }
+
+    /** @param refusal why the API server has refused to create the pod; or empty */
+    static Pod missing(int ordinal, String refusal) {
+        return new Pod(ordinal, "", "", "missing", 0, refusal, false, false, "", "", Map.of());
     }
 
     String name() {

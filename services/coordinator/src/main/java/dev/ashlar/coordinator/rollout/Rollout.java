@@ -31,6 +31,11 @@ final class Rollout {
     /** Bounds the rollout of a revision whose pods are evicted again and again. */
     private static final int EXTRA_REPLACEMENTS_MAX = 5;
 
+    /** Kubernetes creates a pod at once, or is refused. A quota may need some seconds to release the predecessor. */
+    private static final long CREATION_S_MAX = 30;
+
+    private static final String REFUSED = "the API server refuses to create ";
+
     private static final String RECREATED =
             "The StatefulSet was recreated with a template that has not passed. A deleted"
                     + " pod returns with that template. Push the last good template, or raise " + RolloutSettings.MODE
@@ -161,8 +166,14 @@ final class Rollout {
     }
 
     private Plan advance(Pod next) {
+        if (next.exists()
+                && status.step().equals(creating(next))
+                && status.message().startsWith(REFUSED)) {
+            return reject(status.message()); // A sync has raised the partition, and only the old revision was admitted.
+        }
         boolean isOwnStep = List.of(stopping(next), creating(next)).contains(status.step());
-        if (isOwnStep && set.partition() == next.ordinal()) {
+        // Every sync raises the partition, and Flux syncs periodically. A replacement that has begun continues.
+        if (isOwnStep && (set.partition() == next.ordinal() || next.isStopping() || !next.exists())) {
             return awaitSuccessor(next);
         }
         if (set.updated().isEmpty()) {
@@ -206,9 +217,15 @@ final class Rollout {
     }
 
     private Plan awaitSuccessor(Pod next) {
-        status = waiting(next.exists() ? stopping(next) : creating(next), status.message());
-        if (status.phase() == Phase.HELD && !next.exists()) {
-            return reject("Kubernetes has not created " + next.name() + "; see the events of the StatefulSet");
+        boolean isRefused = !next.exists() && !next.cause().isEmpty();
+        status = waiting(
+                next.exists() ? stopping(next) : creating(next),
+                isRefused ? REFUSED + next.name() + ": " + next.cause() : status.message());
+        if (!next.exists() && (status.phase() == Phase.HELD || nowS - status.sinceS() >= CREATION_S_MAX)) {
+            return reject(
+                    isRefused
+                            ? status.message()
+                            : "Kubernetes has not created " + next.name() + "; see the events of the StatefulSet");
         }
         // The safe stop waits for the updated pods, so their failure must not leave the partition lowered.
         for (Pod pod : set.updated()) {

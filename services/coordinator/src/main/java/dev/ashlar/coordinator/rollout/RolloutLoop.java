@@ -37,6 +37,9 @@ public final class RolloutLoop {
     /** How long a new cluster waits to learn whether its disks must grow. It has to form without the API server too. */
     private static final long FIRST_READ_MS = 30_000;
 
+    private static final String REPLACED =
+            "The stores' StatefulSet was replaced. The stores restart together, once the old pods have ended.";
+
     /** The rollout as the headline and the metrics show it. */
     public record Report(Phase phase, String text) {}
 
@@ -120,6 +123,12 @@ public final class RolloutLoop {
                 awaitFirstRead();
             }
             Optional<JsonNode> found = stores(kubernetes, cluster);
+            if (found.isPresent() && kubernetes.awaitsPredecessor(found.get(), nowS())) {
+                // Each patch would make the controller fail once more, and double its delay.
+                report = Optional.of(new Report(Phase.PROGRESSING, REPLACED));
+                running = Optional.empty();
+                return true;
+            }
             if (found.isPresent()) {
                 JsonNode set = growDisks(kubernetes, disks, found.get());
                 if (StatefulSets.isAutomatic(set)) {
@@ -149,7 +158,7 @@ public final class RolloutLoop {
     /** A new cluster gets its shards only once the disks have their size, so that a restore cannot fill them first. */
     private JsonNode growDisks(StatefulSets kubernetes, Disks disks, JsonNode set)
             throws IOException, InterruptedException {
-        Disks.Result result = disks.grow(set);
+        Disks.Result result = disks.grow(set, nowS());
         control.delayPlacementFor(result::isTooSmall);
         Disks.Status status = result.status();
         JsonNode annotated = kubernetes.annotate(set, status.annotations());
@@ -174,7 +183,7 @@ public final class RolloutLoop {
 
     private boolean step(StatefulSets kubernetes, RolloutRecord record, JsonNode object, ClusterFacts cluster)
             throws IOException, InterruptedException {
-        long nowS = Instant.now().getEpochSecond();
+        long nowS = nowS();
         StoreSet set;
         try {
             set = kubernetes.withPods(object, nowS);
@@ -185,7 +194,7 @@ public final class RolloutLoop {
             return false;
         }
         Plan plan = Rollout.decide(set, cluster, evidence(), nowS);
-        record.save(apply(kubernetes, object, set, plan), control.nowMs());
+        record.save(apply(kubernetes, kubernetes.wake(object, set, nowS), set, plan), control.nowMs());
         running = running.filter(now -> plan.trial().equals(Optional.of(now.trial())));
         if (plan.trial().isPresent()) {
             sample(set, cluster, plan.trial().get(), plan.status());
@@ -205,6 +214,10 @@ public final class RolloutLoop {
             preferLeader(cluster, oldVoters(set, cluster));
         }
         return !isOver;
+    }
+
+    private static long nowS() {
+        return Instant.now().getEpochSecond();
     }
 
     private Evidence evidence() {

@@ -16,6 +16,8 @@ import dev.ashlar.coordinator.rollout.verdict.Thresholds;
 record RolloutSettings(long soakS, long timeoutS, Thresholds thresholds, long retry, long skip) {
     static final String MODE = "ashlar.dev/rollout";
 
+    private static final String TIMEOUT = MODE + "-timeout";
+    private static final String USUAL_TIMEOUT = "10m";
     private static final long DAY_MS = 86_400_000;
     private static final long BASELINE_S_MAX = 30;
 
@@ -23,10 +25,19 @@ record RolloutSettings(long soakS, long timeoutS, Thresholds thresholds, long re
     static RolloutSettings of(Map<String, String> annotations) {
         return new RolloutSettings(
                 seconds(annotations, MODE + "-soak", "60s"),
-                seconds(annotations, MODE + "-timeout", "10m"),
+                seconds(annotations, TIMEOUT, USUAL_TIMEOUT),
                 Thresholds.parse(annotations.getOrDefault(MODE + "-thresholds", "")),
                 number(annotations, MODE + "-retry"),
                 number(annotations, MODE + "-skip"));
+    }
+
+    /** The timeout alone, or its default while it is invalid. The rollout's status reports a bad setting. */
+    static long timeoutS(Map<String, String> annotations) {
+        try {
+            return seconds(annotations, TIMEOUT, USUAL_TIMEOUT);
+        } catch (IllegalArgumentException invalid) {
+            return timeoutS(Map.of());
+        }
     }
 
     /** How long the clients' requests are measured before the first pod is replaced. */

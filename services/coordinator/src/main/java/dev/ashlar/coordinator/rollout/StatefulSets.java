@@ -1,11 +1,14 @@
 package dev.ashlar.coordinator.rollout;
 
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,6 +19,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.vertx.core.http.HttpMethod;
 
 import dev.ashlar.node.config.ReportedVersion;
+import dev.ashlar.node.kubernetes.OwnStatefulSet;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * The requests of a rollout to Kubernetes. A patch carries the {@code resourceVersion} that was read, and a deletion the
@@ -28,6 +34,16 @@ final class StatefulSets {
     static final String COMPLETED = RolloutStatus.PREFIX + "completed";
 
     private static final int COMPLETED_MAX = 10;
+
+    /** An annotation that changes only to make the StatefulSet controller try again. */
+    private static final String WOKEN = RolloutStatus.PREFIX + "woken";
+
+    private static final long WAKE_EVERY_S = 10;
+
+    /** Older refusals are not about the present attempt, since {@link #wake} causes one every few seconds. */
+    private static final long REFUSAL_AGE_S_MAX = 60;
+
+    private static final int REFUSAL_CHARS_MAX = 400;
 
     private final Resources resources;
     private final ObjectMapper json;
@@ -54,15 +70,29 @@ final class StatefulSets {
         return set.at("/metadata/generation").equals(set.at("/status/observedGeneration"));
     }
 
+    /** Whether the StatefulSet has replaced another, whose first pod still stops, and keeps it from creating any pod. */
+    boolean awaitsPredecessor(JsonNode set, long nowS) throws IOException, InterruptedException {
+        return OwnStatefulSet.ownsNoPod(set)
+                && read(0, set, nowS)
+                        .filter(pod -> pod.isInherited() && pod.isStopping())
+                        .isPresent();
+    }
+
+    private Optional<Pod> read(int ordinal, JsonNode set, long nowS) throws IOException, InterruptedException {
+        return resources
+                .get(resources.corePath("pods/" + Pod.missing(ordinal).name()))
+                .map(found -> new PodJson(found, nowS).toPod(ordinal, set));
+    }
+
     /** Reads the pods by name, since a Role cannot restrict a list to them. */
     StoreSet withPods(JsonNode set, long nowS) throws IOException, InterruptedException {
         List<Pod> pods = new ArrayList<>();
         for (int ordinal = 0; ordinal < set.at("/spec/replicas").asInt(); ordinal++) {
-            Pod missing = Pod.missing(ordinal);
-            pods.add(resources
-                    .get(resources.corePath("pods/" + missing.name()))
-                    .map(found -> new PodJson(found, nowS).toPod(missing.ordinal(), set))
-                    .orElse(missing));
+            pods.add(read(ordinal, set, nowS).orElse(Pod.missing(ordinal)));
+        }
+        if (!pods.stream().allMatch(Pod::exists)) {
+            List<String> refusals = refusals(set, nowS);
+            pods.replaceAll(pod -> pod.exists() ? pod : Pod.missing(pod.ordinal(), refusalOf(pod, refusals)));
         }
         if (set.at("/status/replicas").asInt() > pods.size()) {
             return parse(set, pods, "the stores are being scaled in");
@@ -74,6 +104,48 @@ final class StatefulSets {
                         && other.at("/status/updatedReplicas").equals(other.at("/spec/replicas")))
                 .isPresent();
         return parse(set, pods, settled ? "" : "the coordinators are rolling");
+    }
+
+    /**
+     * The controller's recent failures to create pods, the newest first. It reports them only in events, which the Role of
+     * 0.5.0 cannot list.
+     */
+    private List<String> refusals(JsonNode set, long nowS) throws InterruptedException {
+        String selector = "reason=FailedCreate,involvedObject.uid="
+                + set.at("/metadata/uid").asText();
+        // In UTC and whole seconds, so the texts sort as the times do.
+        Function<JsonNode, String> time = event -> event.path("lastTimestamp").asText("");
+        String oldest = Instant.ofEpochSecond(nowS - REFUSAL_AGE_S_MAX).toString();
+        try {
+            String path = resources.corePath("events?fieldSelector=" + URLEncoder.encode(selector, UTF_8));
+            return resources.get(path).stream()
+                    .flatMap(list -> list.path("items").valueStream())
+                    .filter(event -> time.apply(event).compareTo(oldest) >= 0)
+                    .sorted(Comparator.comparing(time).reversed())
+                    .map(event -> event.path("message").asText())
+                    .toList();
+        } catch (IOException unreadable) {
+            return List.of();
+        }
+    }
+
+    /** An event reads "Create Pod store-2 in StatefulSet store failed error: ...", or "Create Claim ... for Pod store-2 in". */
+    private static String refusalOf(Pod pod, List<String> refusals) {
+        return refusals.stream()
+                .filter(message -> message.contains("Pod " + pod.name() + " in "))
+                .findFirst()
+                .map(message -> Text.head(message.replaceFirst("^.*? failed error: ", ""), REFUSAL_CHARS_MAX))
+                .orElse("");
+    }
+
+    /**
+     * Makes the controller try again to create missing pods. Each failure doubles its delay, up to 1,000 s, and neither a
+     * raised quota nor the end of a predecessor's pod shortens that. Any change of the StatefulSet does.
+     */
+    JsonNode wake(JsonNode set, StoreSet pods, long nowS) throws IOException, InterruptedException {
+        return pods.pods().stream().allMatch(Pod::exists)
+                ? set
+                : annotate(set, Map.of(WOKEN, Long.toString(nowS - nowS % WAKE_EVERY_S)));
     }
 
     static StoreSet parse(JsonNode set, List<Pod> pods, String obstacle) {

@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -18,6 +19,9 @@ final class ApiServerStub implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
     final Resources resources;
     volatile String object = "{}";
+    /** Objects by the last part of their path, in place of {@link #object}; empty for 404. */
+    final Map<String, String> others = new ConcurrentHashMap<>();
+
     volatile int readStatus = 200;
     volatile int writeStatus = 200;
 
@@ -29,6 +33,13 @@ final class ApiServerStub implements AutoCloseable {
                 .requestHandler(request -> request.bodyHandler(body -> {
                     requests.add(request.method() + " " + request.path() + " " + body);
                     int status = request.method().equals(HttpMethod.GET) ? readStatus : writeStatus;
+                    String other = others.get(request.path().replaceFirst(".*/", ""));
+                    if (other != null) {
+                        request.response()
+                                .setStatusCode(other.isEmpty() ? 404 : 200)
+                                .end(other);
+                        return;
+                    }
                     request.response()
                             .setStatusCode(request.authority() == null ? 400 : status)
                             .end(status == 200 ? object : "{\"message\": \"its reason\"}");

@@ -44,7 +44,16 @@ final class ModelSet {
     /** A revision whose ConfigMap is gone, so that its new pods cannot start. */
     String pruned = "";
 
+    /** How many turns a pod needs to stop. */
+    int stopTurns = 1;
+
+    /** Why the API server refuses pods of the revision {@code forbidden}, as far as events tell. */
+    String refusal = "";
+
     long nowS;
+
+    private final Map<String, Integer> stoppingTurns = new HashMap<>();
+    private final Set<Integer> refused = new HashSet<>();
 
     ModelSet() {
         run(5);
@@ -90,7 +99,9 @@ final class ModelSet {
     void controller() {
         for (int i = 0; i < replicas; i++) {
             String revision = i >= partition ? update : current;
-            if (!pods.containsKey(i) && !revision.equals("forbidden")) {
+            if (!pods.containsKey(i) && revision.equals("forbidden")) {
+                refused.add(i);
+            } else if (!pods.containsKey(i)) {
                 history.add("store-" + i + " " + revision);
                 String state = revision.equals("stopped") ? Pod.STOPPED : "unready";
                 pods.put(i, pod(i, nowS + "/" + history.size(), revision, state));
@@ -115,7 +126,9 @@ final class ModelSet {
     void kubelet(int ordinal) {
         Pod pod = pods.getOrDefault(ordinal, Pod.missing(ordinal));
         if (pod.isStopping()) {
-            pods.remove(ordinal);
+            if (stoppingTurns.merge(pod.uid(), 1, Integer::sum) >= stopTurns) {
+                pods.remove(ordinal);
+            }
         } else if (pod.state().equals("unready") && !pod.revision().equals(pruned)) {
             state(ordinal, pod.revision().startsWith("crash") ? "CrashLoopBackOff" : "ready");
         }
@@ -124,7 +137,9 @@ final class ModelSet {
     void coordinator() {
         List<Pod> wanted = IntStream.range(0, replicas)
                 .mapToObj(i -> pods.getOrDefault(i, Pod.missing(i)))
-                .map(pod -> pod(pod.ordinal(), pod.uid(), pod.revision(), pod.state()))
+                .map(pod -> pod.exists()
+                        ? pod(pod.ordinal(), pod.uid(), pod.revision(), pod.state())
+                        : Pod.missing(pod.ordinal(), refused.contains(pod.ordinal()) ? refusal : ""))
                 .toList();
         StoreSet set = new StoreSet(current, update, update, partition, Map.copyOf(annotations), wanted, obstacle);
         Plan plan = Rollout.decide(
@@ -135,7 +150,7 @@ final class ModelSet {
         boolean takesServingPod = plan.delete().filter(Pod::isReady).isPresent()
                 || (plan.partition() < partition
                         && plan.status().stage() != Stage.UNJUDGED
-                        && !wanted.get(plan.partition()).isDown());
+                        && wanted.get(plan.partition()).isReady());
         if (takesServingPod) {
             assertThat(wanted)
                     .as("voters while another pod is taken down")

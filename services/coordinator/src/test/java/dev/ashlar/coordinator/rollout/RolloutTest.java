@@ -37,6 +37,66 @@ class RolloutTest {
         assertThat(set.partition).isEqualTo(Plan.RESTING_PARTITION);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "too much memory, the API server refuses to create store-2: too much memory",
+        "'',              Kubernetes has not created store-2; see the events of the StatefulSet"
+    })
+    void podThatAdmissionRefusesIsBackWithinAMinute(String refusal, String reason) {
+        set.refusal = refusal;
+        set.push("forbidden");
+        set.runUntil("creating store-2");
+
+        set.run(40);
+
+        assertThat(set.status().sentence("2")).isEqualTo("Rollout of 2 is rejected, taken back: " + reason);
+        assertThat(set.revisions()).containsExactly("old", "old", "old");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            good      | 5  | COMPLETE | store-2 good, FOLLOWER, LEADER, store-1 good, ANY_ROLE, store-0 good
+            good      | 17 | COMPLETE | store-2 good, FOLLOWER, LEADER, store-1 good, ANY_ROLE, store-0 good
+            wrong     | 5  | REJECTED | store-2 wrong, FOLLOWER, store-2 old
+            forbidden | 17 | REJECTED | store-2 old
+            """)
+    void periodicSyncsRestartNoPodTwice(String revision, int everyTurns, Phase end, String history) {
+        set.stopTurns = 20;
+        set.refusal = "too much memory";
+
+        for (int turn = 0; turn < PAST_TIMEOUT; turn += everyTurns) {
+            set.push(revision);
+            set.run(everyTurns);
+        }
+
+        assertThat(String.join(", ", set.history)).isEqualTo(history);
+        assertThat(set.status().phase()).isEqualTo(end);
+    }
+
+    @Test
+    void syncJustBeforeTheSuccessorIsCreatedRepeatsTheReplacement() {
+        set.push("good");
+        set.runUntil("stopping store-2");
+        set.run(1);
+
+        release("good");
+
+        assertThat(set.history).startsWith("store-2 old", "store-2 good");
+        assertThat(set.status().phase()).isEqualTo(Phase.COMPLETE);
+    }
+
+    /** The new StatefulSet creates all pods from its template, as after a forced sync. */
+    @Test
+    void setThatWasReplacedWithItsPodsCompletes() {
+        set.recreate("good", true);
+        set.pods.clear();
+
+        set.run(10);
+
+        assertThat(set.status().phase()).isEqualTo(Phase.COMPLETE);
+        assertThat(set.status().history().isCurrentProven()).isTrue();
+    }
+
     @Test
     void firstUpdatedVoterLeadsIfTheCanaryHasNoReplica() {
         set.voters = Set.of("store-0", "store-1");

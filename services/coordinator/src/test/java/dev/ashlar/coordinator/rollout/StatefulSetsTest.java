@@ -1,6 +1,7 @@
 package dev.ashlar.coordinator.rollout;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -99,6 +100,62 @@ class StatefulSetsTest {
         assertThat(server.requests)
                 .filteredOn(request -> request.startsWith("PATCH"))
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, store-0 is missing: the newest", "200, store-0 is missing"})
+    void missingPodHasTheRecentRefusalAsItsCause(long nowS, String description) throws Exception {
+        server.others.put("store-0", "");
+        server.others.put("events", """
+                {"items": [
+                  {"lastTimestamp": "1970-01-01T00:00:10Z",
+                   "message": "Create Pod store-0 in StatefulSet store failed error: an older one"},
+                  {"lastTimestamp": "1970-01-01T00:00:20Z",
+                   "message": "create Pod store-0 in StatefulSet store failed error: the newest"},
+                  {"lastTimestamp": "1970-01-01T00:00:25Z",
+                   "message": "Create Pod store-01 in StatefulSet store failed error: of another pod"}]}""");
+
+        StoreSet set = sets.withPods(json.readTree("{\"spec\": {\"replicas\": 1}}"), nowS);
+
+        assertThat(set.pods().getFirst().describe()).isEqualTo(description);
+    }
+
+    @Test
+    void roleThatCannotListEventsLeavesTheCauseEmpty() throws Exception {
+        server.others.putAll(Map.of("store-0", "", "coordinator", "{}"));
+        server.readStatus = 403;
+
+        StoreSet set = sets.withPods(json.readTree("{\"spec\": {\"replicas\": 1}}"), 0);
+
+        assertThat(set.pods()).containsExactly(Pod.missing(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 109, 0", "'', 110, 1", "uid, 110, 0"})
+    void controllerIsWokenEveryTenSecondsWhileAPodIsMissing(String uid, long nowS, int patches) throws Exception {
+        JsonNode set = json.readTree("{\"metadata\": {\"annotations\": {\"status.ashlar.dev/woken\": \"100\"}}}");
+        Pod pod = new Pod(0, uid, "", "", 0, "", false, false, "", "", Map.of());
+
+        sets.wake(set, StatefulSets.parse(set, List.of(pod), ""), nowS);
+
+        assertThat(server.requests).hasSize(patches);
+    }
+
+    /** The StatefulSet was created at 5. */
+    @ParameterizedTest
+    @CsvSource({
+        "0, 4, deletionTimestamp, true",
+        "0, 4, name,              false",
+        "0, 6, deletionTimestamp, false",
+        "3, 4, deletionTimestamp, false"
+    })
+    void onlyASetWithoutPodsAwaitsAnOlderPodThatStops(int owned, String created, String field, boolean awaits)
+            throws Exception {
+        server.object = "{\"metadata\": {\"creationTimestamp\": \"%s\", \"%s\": \"x\"}}".formatted(created, field);
+        JsonNode set = json.readTree("""
+                {"metadata": {"creationTimestamp": "5"}, "status": {"observedGeneration": 1, "replicas": %d}}""".formatted(owned));
+
+        assertThat(sets.awaitsPredecessor(set, 0)).isEqualTo(awaits);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.node.kubernetes.KubernetesApi;
+import dev.ashlar.node.kubernetes.OwnStatefulSet;
 import dev.ashlar.node.stop.SafeStop;
 import dev.ashlar.store.replica.Replicas;
 
@@ -23,7 +24,7 @@ public class OwnStop {
 
     @Inject
     OwnStop(Vertx vertx, ObjectMapper json, Membership membership, Replicas replicas) {
-        this.set = new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.ACCOUNT);
+        this.set = new OwnStatefulSet(vertx, json, System.getenv(), KubernetesApi.account(System.getenv()));
         this.membership = membership;
         this.replicas = replicas;
     }

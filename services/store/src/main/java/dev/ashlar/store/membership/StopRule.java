@@ -19,7 +19,7 @@ import dev.ashlar.store.membership.Membership.DecommissionResult;
  *
  * <ol>
  *   <li>A store that can no longer serve stops at once.
- *   <li>When the StatefulSet is scaled to zero, the whole cluster stops, and no store waits for another.
+ *   <li>When the StatefulSet is scaled to zero, deleted or replaced, all its pods stop, and no store waits for another.
  *   <li>When the StatefulSet no longer includes this pod's ordinal, the coordinators are asked to move its replicas to
  *       other stores. The store stops once it holds none, or after a time limit. The coordinators refuse when too few
  *       other stores would be left.

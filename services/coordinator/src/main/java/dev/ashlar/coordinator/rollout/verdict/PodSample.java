@@ -42,7 +42,8 @@ public record PodSample(
             case "unknown" -> "kubectl cannot read the state of " + name;
             case "outdated" -> name + " still runs the old version";
             case "unready" -> because(name + " is not ready", cause);
-            case "ready", "stopping", "missing" -> name + " is " + state;
+            case "missing" -> because(name + " is missing", cause);
+            case "ready", "stopping" -> name + " is " + state;
             default -> because(name + " is in " + state, cause);
         };
     }

@@ -27,7 +27,7 @@ import dev.ashlar.access.HttpAnswer;
  */
 public final class KubernetesApi implements AutoCloseable {
     /** Where Kubernetes mounts the namespace, the token and the CA. */
-    public static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+    private static final Path ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
     private static final int TIMEOUT_MS = 5_000;
 

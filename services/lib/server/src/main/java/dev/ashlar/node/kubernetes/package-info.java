@@ -1,2 +1,2 @@
-/** Requests to the API server of Kubernetes, for a store's safe stop and the coordinators' automatic rollout. */
+/** Requests to the API server of Kubernetes, for the safe stop and the coordinators' automatic rollout. */
 package dev.ashlar.node.kubernetes;

@@ -1,4 +1,4 @@
-package dev.ashlar.store.membership;
+package dev.ashlar.node.kubernetes;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,14 +14,13 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.HttpAnswer;
 import dev.ashlar.common.cluster.RolloutTarget;
 import dev.ashlar.node.config.ReportedVersion;
-import dev.ashlar.node.kubernetes.KubernetesApi;
 
 /**
  * Client that reads the StatefulSet of this pod from the API server of Kubernetes.
  *
  * <p>Blocks: never call it on an event loop.
  */
-final class OwnStatefulSet {
+public final class OwnStatefulSet {
     private static final Logger LOG = Logger.getLogger(OwnStatefulSet.class);
     private static final long POLL_MS = 10_000;
     private static final int OK = 200;
@@ -41,7 +40,7 @@ final class OwnStatefulSet {
      * @param environment of the process
      * @param account directory where the service account is mounted
      */
-    OwnStatefulSet(Vertx vertx, ObjectMapper json, Map<String, String> environment, Path account) {
+    public OwnStatefulSet(Vertx vertx, ObjectMapper json, Map<String, String> environment, Path account) {
         this.vertx = vertx;
         this.json = json;
         this.environment = environment;
@@ -51,12 +50,13 @@ final class OwnStatefulSet {
     /**
      * Returns how many replicas the set should have; empty outside Kubernetes. The number is 0 when the set or its
      * namespace is being deleted. Some versions of Kubernetes delete roles before pods then, so a permission that is
-     * gone since the last request means the same. Others delete the pods first, and the set shows nothing.
+     * gone since the last request means the same. Others delete the pods first, and the set shows nothing. The
+     * number is also 0 when the set {@linkplain #isReplaced was replaced}.
      *
      * @param set the name of the StatefulSet
      * @throws IOException when the API server does not tell the number; the message says why
      */
-    Optional<Integer> replicas(String set) throws IOException, InterruptedException {
+    public Optional<Integer> replicas(String set) throws IOException, InterruptedException {
         return replicas(set, true);
     }
 
@@ -71,8 +71,7 @@ final class OwnStatefulSet {
 
     private Optional<Integer> replicas(KubernetesApi api, String set, boolean readsNamespace)
             throws IOException, InterruptedException {
-        String namespace = api.namespace();
-        String path = "/apis/apps/v1/namespaces/" + namespace + "/statefulsets/" + set;
+        String path = path(api, set);
         HttpAnswer answer = api.get(path);
         if (answer.status() == NOT_FOUND || (readBefore && NOT_ALLOWED.contains(answer.status()))) {
             rollout = Optional.empty();
@@ -84,7 +83,7 @@ final class OwnStatefulSet {
         readBefore = true;
         JsonNode body = json.readTree(answer.body().getBytes());
         rollout = Optional.of(rolloutOf(body));
-        if (isBeingDeleted(body) || (readsNamespace && isNamespaceBeingDeleted(api, namespace))) {
+        if (isBeingDeleted(body) || ownsNoPod(body) || (readsNamespace && isNamespaceBeingDeleted(api))) {
             return Optional.of(0);
         }
         JsonNode replicas = body.path("spec").path("replicas");
@@ -94,8 +93,37 @@ final class OwnStatefulSet {
         return Optional.of(replicas.intValue());
     }
 
+    /**
+     * Whether this pod is left from a deleted set, and another set has taken the name, as after a forced sync. The new set
+     * creates no pod while the old pod 0 exists, and does not notice when an old pod ends. So old pods must not wait for
+     * each other. False outside Kubernetes, and when the API server does not tell.
+     */
+    public boolean isReplaced(String set) throws InterruptedException {
+        if (!KubernetesApi.isAvailable(environment, account)) {
+            return false;
+        }
+        try (KubernetesApi api = new KubernetesApi(vertx, environment, account)) {
+            HttpAnswer answer = api.get(path(api, set));
+            return answer.status() == OK
+                    && ownsNoPod(json.readTree(answer.body().getBytes()));
+        } catch (IOException notTold) {
+            LOG.debugf("cannot read the StatefulSet %s: %s", set, notTold.getMessage());
+            return false;
+        }
+    }
+
+    /** Whether the controller has counted the set's pods, and found none. It adopts orphans before it counts. */
+    public static boolean ownsNoPod(JsonNode set) {
+        return set.at("/status/observedGeneration").asLong() > 0
+                && set.at("/status/replicas").asInt() == 0;
+    }
+
+    private static String path(KubernetesApi api, String set) throws IOException {
+        return "/apis/apps/v1/namespaces/" + api.namespace() + "/statefulsets/" + set;
+    }
+
     /** The rollout as of the last request. A store that is told to stop makes one at once, so a new step shows promptly. */
-    Optional<RolloutTarget> rollout() {
+    public Optional<RolloutTarget> rollout() {
         return rollout;
     }
 
@@ -116,9 +144,8 @@ final class OwnStatefulSet {
     }
 
     /** Roles of earlier manifests do not permit the question: the answer is no then. */
-    private boolean isNamespaceBeingDeleted(KubernetesApi api, String namespace)
-            throws IOException, InterruptedException {
-        HttpAnswer answer = api.get("/api/v1/namespaces/" + namespace);
+    private boolean isNamespaceBeingDeleted(KubernetesApi api) throws IOException, InterruptedException {
+        HttpAnswer answer = api.get("/api/v1/namespaces/" + api.namespace());
         return answer.status() == OK
                 && isBeingDeleted(json.readTree(answer.body().getBytes()));
     }
@@ -131,7 +158,7 @@ final class OwnStatefulSet {
      * Reads the set periodically until the process ends; returns at once outside Kubernetes. Logs a warning when the first
      * request fails, since a scale-in and a stop of the whole set depend on the permission.
      */
-    void follow(String set) {
+    public void follow(String set) {
         try {
             for (boolean first = true; poll(set, first); first = false) {
                 Thread.sleep(POLL_MS);

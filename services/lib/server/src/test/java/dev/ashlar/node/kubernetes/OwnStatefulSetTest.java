@@ -1,4 +1,4 @@
-package dev.ashlar.store.membership;
+package dev.ashlar.node.kubernetes;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,6 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import dev.ashlar.common.cluster.RolloutTarget;
 
@@ -102,6 +104,25 @@ class OwnStatefulSetTest {
         server.removeContext(NAMESPACE);
         answer(NAMESPACE, 200, "{\"metadata\":{\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"}}");
         assertThat(set(environment()).replicas("store")).hasValue(0);
+    }
+
+    /** Regression: after a forced sync, the old pods waited nine minutes for pods that the new set could not create. */
+    @Test
+    void wantsNoneWhenAnotherSetHasTakenTheName() throws Exception {
+        answer(200, "{\"spec\":{\"replicas\":3},\"status\":{\"observedGeneration\":1,\"replicas\":0}}");
+
+        assertThat(set(environment()).replicas("store")).hasValue(0);
+        assertThat(set(environment()).isReplaced("store")).isTrue();
+        assertThat(set(Map.of()).isReplaced("store")).as("outside Kubernetes").isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"observedGeneration\":1,\"replicas\":2}", "{\"replicas\":0}"})
+    void newSetThatHasAdoptedPodsOrHasNotCountedThemStillWantsThisOne(String status) throws Exception {
+        answer(200, "{\"spec\":{\"replicas\":3},\"status\":" + status + "}");
+
+        assertThat(set(environment()).replicas("store")).hasValue(3);
+        assertThat(set(environment()).isReplaced("store")).isFalse();
     }
 
     @Test
