@@ -72,6 +72,21 @@ class HttpConventionsTest extends Contract {
         assertThat(send("HEAD", list, null, "Accept", LINES).statusCode()).isEqualTo(200);
     }
 
+    /** Regression: generated Java clients got lines, and took the first one for a page without items. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            application/json, application/x-ndjson, application/problem+json | application/json
+            application/json;q=0.5,application/x-ndjson;q=0.5                | application/json
+            application/json, application/x-ndjson;charset=utf-8             | application/json
+            application/x-ndjson, application/json                           | application/x-ndjson
+            application/x-ndjson, application/json;charset=utf-8             | application/x-ndjson
+            application/json;q=0.9, application/x-ndjson                     | application/x-ndjson
+            """)
+    void theFirstOfEquallyWeightedTypesWins(String accept, String type) throws Exception {
+        assertThat(header(send("GET", "/v1/kv?prefix=tie/", null, "Accept", accept), "Content-Type"))
+                .isEqualTo(type);
+    }
+
     @Test
     void theClusterIsJsonForThoseWhoPreferAnotherForm() throws Exception {
         HttpResponse<String> cluster = send("GET", "/v1/cluster", null, "Accept", "text/html");

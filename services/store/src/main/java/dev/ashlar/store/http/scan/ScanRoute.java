@@ -1,5 +1,6 @@
 package dev.ashlar.store.http.scan;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -7,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -120,7 +122,7 @@ public class ScanRoute {
         ScanRequest scan = ScanParameters.parse(request.query());
 
         request.response().putHeader(HttpHeaders.VARY, HttpHeaders.ACCEPT);
-        boolean lines = prefersLines(routing.parsedHeaders().accept());
+        boolean lines = prefersLines(routing);
         if (lines && request.method().equals(HttpMethod.HEAD)) {
             request.response()
                     .putHeader(HttpHeaders.CONTENT_TYPE, Headers.NDJSON)
@@ -157,18 +159,25 @@ public class ScanRoute {
                 scan.afterKey());
     }
 
-    /** Whether a client takes a JSON object on each line, and likes one document no better. */
-    private static boolean prefersLines(List<MIMEHeader> accepted) {
-        float lines = 0;
-        float document = 0;
-        for (MIMEHeader type : accepted) {
-            if (Headers.isLines(type.value())) {
-                lines = Math.max(lines, type.weight());
-            } else if (type.value().equalsIgnoreCase("application/json")) {
-                document = Math.max(document, type.weight());
-            }
-        }
-        return lines > 0 && lines >= document;
+    /**
+     * Whether {@code Accept} prefers JSON lines to a page. Of equally weighted types the first one wins: generated clients
+     * list all types of the OpenAPI document in its order, and parse the response as a page.
+     */
+    private static boolean prefersLines(RoutingContext routing) {
+        List<MIMEHeader> accepted = routing.parsedHeaders().accept();
+        // Vert.x sorts types with parameters first, so only the header itself has the client's order.
+        List<String> order = accepted.size() < 2
+                ? List.of()
+                : Stream.of(routing.request().getHeader(HttpHeaders.ACCEPT).split(","))
+                        .map(String::strip)
+                        .toList();
+        return accepted.stream()
+                .filter(type -> type.weight() > 0)
+                .filter(type -> Headers.isLines(type.value()) || type.value().equalsIgnoreCase("application/json"))
+                .min(Comparator.comparingDouble((MIMEHeader type) -> -type.weight())
+                        .thenComparingInt(type -> order.indexOf(type.rawValue().strip())))
+                .filter(type -> Headers.isLines(type.value()))
+                .isPresent();
     }
 
     private void shardPage(RoutingContext routing) {
