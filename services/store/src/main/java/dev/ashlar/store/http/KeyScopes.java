@@ -27,10 +27,10 @@ import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.KeyspaceDirectory;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
-import dev.ashlar.store.replica.Replicas;
 
 /**
  * The step between the access filter and a route for keys, which gives the route its {@link KeyScope}. For a path below
@@ -52,15 +52,15 @@ public class KeyScopes {
     }
 
     private final ClusterMap map;
-    private final Replicas replicas;
+    private final StoreStart start;
     private final KeyspaceDirectory directory;
     private final RouteSupport calls;
     private final Access access;
 
     @Inject
-    KeyScopes(ClusterMap map, Replicas replicas, KeyspaceDirectory directory, RouteSupport calls, Access access) {
+    KeyScopes(ClusterMap map, StoreStart start, KeyspaceDirectory directory, RouteSupport calls, Access access) {
         this.map = map;
-        this.replicas = replicas;
+        this.start = start;
         this.directory = directory;
         this.calls = calls;
         this.access = access;
@@ -120,12 +120,11 @@ public class KeyScopes {
             route.accept(KeyScope.ofKeyTables(shards));
             return;
         }
-        if (replicas.format() < KeyTableStatus.FORMAT) {
-            map.confirmBelowFormat(KeyTableStatus.FORMAT);
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
-                    "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
-        }
+        start.requireFormat(
+                KeyTableStatus.FORMAT,
+                "the HTTP API reaches keyspaces once the upgrade is finalized. Nothing was changed; run `ashlar finalize`");
+        // Read before the lookup, since the keyspace may be created between the lookup and its response.
+        boolean mayBeCreated = start.awaitsKeyspaces();
         Future<KeyspaceDirectory.Entry> found = directory.find(named.get().keyspace());
         boolean waits = !found.isComplete();
         if (waits) {
@@ -137,9 +136,10 @@ public class KeyScopes {
                 request.resume();
             }
             if (result.failed()) {
-                throw result.cause() instanceof ApiException refused
-                        ? refused
-                        : new IllegalStateException(result.cause());
+                if (!(result.cause() instanceof ApiException refused)) {
+                    throw new IllegalStateException(result.cause());
+                }
+                throw mayBeCreated && refused.code() == ErrorCode.CONFLICT ? StoreStart.starting() : refused;
             }
             if (!request.response().closed()) {
                 admit(request, named.get(), result.result().backend().load());

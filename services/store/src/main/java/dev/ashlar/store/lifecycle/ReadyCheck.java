@@ -9,6 +9,7 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
 
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.http.ConnectionDrain;
 import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.membership.CutOffShards;
@@ -18,7 +19,8 @@ import dev.ashlar.store.replica.Replicas;
 
 /**
  * Readiness check: the store is registered or has started without coordinators, is not stopping, has no fault, has
- * become ready once ({@link ReadyState}), and is not cut off from all leaders ({@link CutOffShards}).
+ * become ready once ({@link ReadyState}), has its declared keyspaces, and is not cut off from all leaders
+ * ({@link CutOffShards}).
  */
 @Readiness
 @ApplicationScoped
@@ -30,6 +32,7 @@ public class ReadyCheck implements HealthCheck {
     private final ClusterMap map;
     private final Replicas replicas;
     private final ReadyState readiness;
+    private final StoreStart start;
     private final CutOffShards cutOff;
     private final ConnectionDrain connectionDrain;
     // Not static: a native executable would keep the value of the machine that built it.
@@ -42,6 +45,7 @@ public class ReadyCheck implements HealthCheck {
             ClusterMap map,
             Replicas replicas,
             ReadyState readiness,
+            StoreStart start,
             CutOffShards cutOff,
             ConnectionDrain connectionDrain) {
         this.node = node;
@@ -49,6 +53,7 @@ public class ReadyCheck implements HealthCheck {
         this.map = map;
         this.replicas = replicas;
         this.readiness = readiness;
+        this.start = start;
         this.cutOff = cutOff;
         this.connectionDrain = connectionDrain;
     }
@@ -83,6 +88,9 @@ public class ReadyCheck implements HealthCheck {
         }
         if (reasons.isEmpty()) {
             reasons.addAll(readiness.waitingFor());
+        }
+        if (reasons.isEmpty() && start.awaitsKeyspaces()) {
+            reasons.add("the declared keyspaces have not been created yet");
         }
         return reasons;
     }

@@ -1,6 +1,8 @@
 package dev.ashlar.store.etcd.admin;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -8,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import org.jboss.logging.Logger;
 
@@ -17,6 +20,7 @@ import dev.ashlar.etcd.proto.KeyspaceCreation;
 import dev.ashlar.etcd.proto.KeyspaceEntry;
 import dev.ashlar.mvcc.EtcdException;
 import dev.ashlar.mvcc.Keyspaces;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.config.ConfigMapFiles;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
@@ -29,11 +33,16 @@ import dev.ashlar.store.replica.Replica;
  * Keyspaces that a directory declares: one file for each, named like the keyspace, with its {@linkplain DeclaredLimits limits}. On Kubernetes a ConfigMap
  * is mounted there. Every store validates the files, and the leader creates missing keyspaces and sets their limits.
  * Removing a file deletes nothing.
+ *
+ * <p>A starting store is not ready until it finds the keyspaces. That wait is limited, because the leader may be missing, have
+ * other files, or refuse a creation.
  */
 @Singleton
 public class DeclaredKeyspaces {
     private static final Logger LOG = Logger.getLogger(DeclaredKeyspaces.class);
     private static final long LOOK_EVERY_MS = 5_000;
+    private static final long STARTING_LOOK_EVERY_MS = 200;
+    private static final long STARTING_WAIT_MS_MAX = 30_000;
 
     private final Vertx vertx;
     private final Optional<String> directory;
@@ -41,6 +50,7 @@ public class DeclaredKeyspaces {
     private final LeaderCalls leader;
     private final EtcdBackends backends;
     private final Membership membership;
+    private final StoreStart start;
     /** The last refused creation of each keyspace, so that it is logged once. */
     private final Map<String, String> refusals = new ConcurrentHashMap<>();
 
@@ -53,17 +63,19 @@ public class DeclaredKeyspaces {
             LocalExecutor work,
             LeaderCalls leader,
             EtcdBackends backends,
-            Membership membership) {
+            Membership membership,
+            StoreStart start) {
         this.vertx = vertx;
         this.directory = config.keyspacesDir();
         this.work = work;
         this.leader = leader;
         this.backends = backends;
         this.membership = membership;
+        this.start = start;
     }
 
     public void start() {
-        directory.map(Path::of).ifPresent(declared -> vertx.setPeriodic(LOOK_EVERY_MS, timer -> look(declared)));
+        directory.map(Path::of).ifPresent(this::awaitReplicas);
     }
 
     /** Declarations that have no effect, with the reason, by keyspace name. The directory itself has the empty name. */
@@ -71,14 +83,58 @@ public class DeclaredKeyspaces {
         return problems;
     }
 
-    private void look(Path declared) {
-        vertx.executeBlocking(() -> ConfigMapFiles.read(declared), false)
-                .onSuccess(this::apply)
-                .onFailure(unreadable -> publish(Map.of("", declared + " cannot be read: " + unreadable)));
+    private void awaitReplicas(Path declared) {
+        vertx.setTimer(STARTING_LOOK_EVERY_MS, _ -> {
+            if (start.hasCaughtUp()) {
+                vertx.setTimer(STARTING_WAIT_MS_MAX, _ -> giveUp());
+                look(declared);
+            } else {
+                awaitReplicas(declared);
+            }
+        });
     }
 
-    private void apply(Map<String, String> files) {
+    private void giveUp() {
+        if (start.awaitsKeyspaces()) {
+            LOG.warnf(
+                    "ready, although not all declared keyspaces were found within %d s; the leader keeps creating them",
+                    STARTING_WAIT_MS_MAX / 1_000);
+            start.stopAwaitingKeyspaces();
+        }
+    }
+
+    /** Applies the directory, and schedules the next pass when this one has ended. */
+    private void look(Path declared) {
+        vertx.executeBlocking(() -> ConfigMapFiles.read(declared), false)
+                .onFailure(unreadable -> {
+                    publish(Map.of("", declared + " cannot be read: " + unreadable));
+                    start.stopAwaitingKeyspaces();
+                })
+                .compose(this::apply)
+                .compose(names -> start.awaitsKeyspaces() ? find(names) : Future.succeededFuture())
+                .onSuccess(_ -> start.stopAwaitingKeyspaces())
+                .onComplete(_ -> vertx.setTimer(
+                        start.awaitsKeyspaces() ? STARTING_LOOK_EVERY_MS : LOOK_EVERY_MS, _ -> look(declared)));
+    }
+
+    /** Fails unless this store finds each keyspace. Asks the leader for one name at a time, since a response has all. */
+    private Future<Void> find(List<String> names) {
+        backends.start();
+        for (int i = 0; i < names.size(); i++) {
+            Future<Integer> number = backends.number(names.get(i));
+            if (!number.succeeded()) {
+                List<String> rest = names.subList(i + 1, names.size());
+                return number.compose(_ -> find(rest));
+            }
+        }
+        return Future.succeededFuture();
+    }
+
+    /** Returns the names of the valid declarations, once the creations that this store has proposed have ended. */
+    private Future<List<String>> apply(Map<String, String> files) {
         Map<String, String> found = new TreeMap<>();
+        List<String> valid = new ArrayList<>();
+        List<Future<?>> creations = new ArrayList<>();
         Optional<Replica> leading = work.leading();
         files.forEach((name, text) -> {
             Optional<DeclaredLimits> limits = DeclaredLimits.of(text);
@@ -90,10 +146,12 @@ public class DeclaredKeyspaces {
                         "the declared keyspace " + name + " must have a quota such as 2GiB, a rate such as 500/s, or"
                                 + " both, not " + EtcdException.quoted(text) + "; the declaration is ignored");
             } else {
-                leading.ifPresent(replica -> create(replica, name, limits.get()));
+                valid.add(name);
+                leading.ifPresent(replica -> creations.add(create(replica, name, limits.get())));
             }
         });
         publish(found);
+        return Future.join(creations).transform(_ -> Future.succeededFuture(valid));
     }
 
     private void publish(Map<String, String> found) {
@@ -105,17 +163,17 @@ public class DeclaredKeyspaces {
         problems = found;
     }
 
-    private void create(Replica replica, String name, DeclaredLimits limits) {
+    private Future<?> create(Replica replica, String name, DeclaredLimits limits) {
         KeyspaceEntry existing = replica.kv().keyspaces().byName().get(name);
         if (existing != null && limits.areThoseOf(existing)) {
-            return;
+            return Future.succeededFuture();
         }
         KeyspaceCreation creation = KeyspaceCreation.newBuilder()
                 .setName(name)
                 .setQuotaBytes(limits.quotaBytes())
                 .setRequestsPerS(limits.requestsPerS())
                 .build();
-        leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
+        return leader.apply(KeyspaceCommand.newBuilder().setCreation(creation).build())
                 .onSuccess(created -> {
                     LOG.infof("keyspace %s exists as declared", name);
                     membership.report(new StoreEvent("keyspace_set", "as declared: " + KeyspaceAudit.words(creation)));

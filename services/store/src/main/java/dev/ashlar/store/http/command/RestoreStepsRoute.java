@@ -12,17 +12,15 @@ import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.common.Limits;
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.forward.command.CommandCall;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.KvResult;
 import dev.ashlar.store.kv.row.KeyTableStatus;
 import dev.ashlar.store.membership.ClusterMap;
-import dev.ashlar.store.replica.Replicas;
 
 /**
  * The steps of a restore that concern every shard, since a key may belong to another shard than before. All are safe to repeat.
@@ -35,15 +33,15 @@ import dev.ashlar.store.replica.Replicas;
 @Singleton
 public class RestoreStepsRoute {
     private final ClusterMap map;
-    private final Replicas replicas;
+    private final StoreStart start;
     private final Commands commands;
     private final RouteSupport calls;
     private final AuditLog audit;
 
     @Inject
-    RestoreStepsRoute(ClusterMap map, Replicas replicas, Commands commands, RouteSupport calls, AuditLog audit) {
+    RestoreStepsRoute(ClusterMap map, StoreStart start, Commands commands, RouteSupport calls, AuditLog audit) {
         this.map = map;
-        this.replicas = replicas;
+        this.start = start;
         this.commands = commands;
         this.calls = calls;
         this.audit = audit;
@@ -84,12 +82,7 @@ public class RestoreStepsRoute {
     }
 
     private void requireFormat(int format, String what) {
-        if (replicas.format() < format) {
-            map.confirmBelowFormat(format);
-            throw new ApiException(
-                    ErrorCode.CONFLICT,
-                    what + " when the cluster is finalized: `ashlar finalize`. Nothing was changed");
-        }
+        start.requireFormat(format, what + " when the cluster is finalized: `ashlar finalize`. Nothing was changed");
     }
 
     /** Submits a command to the first {@code shards} shards. {@code applied} receives the revision of shard 0. */
