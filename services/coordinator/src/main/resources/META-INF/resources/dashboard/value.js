@@ -13,7 +13,7 @@ const LOOK_EVERY_MS = 3000;
 
 /**
  * A key as it is stored now; null when there is none. Its `text` is null unless it can be shown and edited as text. `endsAt` is
- * the end of its time to live by the clock of this browser, 0 without one.
+ * the end of its time to live by the clock of this browser, 0 without one. `lease` is the ID of its lease, or null.
  */
 async function read(key) {
   try {
@@ -22,7 +22,8 @@ async function read(key) {
     const endsAt = leftMs === null ? 0 : Date.now() + Number(leftMs);
     const bytes = new Uint8Array(await answer.arrayBuffer());
     // A proxy that compresses marks an ETag as weak, which no condition would match.
-    return { bytes, text: textOf(bytes), endsAt, etag: answer.headers.get('ETag').replace(/^W\//, ''),
+    return { bytes, text: textOf(bytes), endsAt, lease: answer.headers.get('Ashlar-Lease'),
+      etag: answer.headers.get('ETag').replace(/^W\//, ''),
       type: answer.headers.get('Content-Type') ?? '', shard: answer.headers.get('Ashlar-Shard') };
   } catch (refused) {
     if (refused.status === 404) return null;
@@ -75,7 +76,12 @@ async function tellChange(key, value, changed) {
 
 const about = value => el('p', { className: 'soft' },
   `${value.type}, ${size(value.bytes.length)}, revision ${value.etag.replaceAll('"', '')} of shard ${value.shard}`,
-  value.endsAt ? `. Ends in ${duration(value.endsAt - Date.now())}.` : '');
+  lifetime(value));
+
+function lifetime(value) {
+  if (value.lease) return `. Attached to the lease ${value.lease}, and ends with it.`;
+  return value.endsAt ? `. Ends in ${duration(value.endsAt - Date.now())}.` : '';
+}
 
 /** A value for the eye: text as text, anything else as its first bytes. */
 function content(value) {
@@ -126,11 +132,11 @@ function editor(key, value, done, cancel = done, draft = value) {
   const text = el('textarea', { id: 'text', value: before.text, rows: 14, spellcheck: false, autocomplete: 'off' });
   const type = el('input', { id: 'type', value: draft?.type ?? 'text/plain', required: true, spellcheck: false });
   // What is left of a time to live goes on, exactly, unless the person enters another one.
-  let keepsTime = Boolean(value?.endsAt);
+  let keepsTime = Boolean(value?.endsAt) && !value.lease;
   const ttl = el('input', { id: 'ttl', value: keepsTime ? duration(value.endsAt - Date.now()) : '', placeholder: 'no end',
     spellcheck: false, autocomplete: 'off', oninput: () => { keepsTime = false; } });
   // What the person has seen; after a conflict also what somebody else wrote.
-  let seen = value?.etag;
+  let seen = { etag: value?.etag, lease: value?.lease };
   const leave = next => {
     setUnsaved(false);
     next();
@@ -146,9 +152,9 @@ function editor(key, value, done, cancel = done, draft = value) {
       ttl: keepsTime ? `${Math.max(TTL_MS_MIN, Math.round(leftMs))}ms` : ttl.value.trim() };
     const name = typeof key === 'function' ? key() : key;
     try {
-      const { saved, etag } = await write(name, mine, seen);
+      const { saved, ...stored } = await write(name, mine, seen);
       if (saved) leave(() => done(saved));
-      else seen = etag;
+      else seen = stored;
     } catch (refused) {
       tell(refused.message, true);
     }
@@ -157,9 +163,12 @@ function editor(key, value, done, cancel = done, draft = value) {
     el('label', { htmlFor: 'text' }, 'Value'), text,
     el('p', { className: 'soft', hidden: !before.mark },
       `The line ends of this value are mixed, and stay as they are. ${before.mark} marks a carriage return (CR).`),
+    el('p', { className: 'soft', hidden: !value?.lease },
+      'Saving keeps the lease, but changes the revision. A holder that fences its writes by that revision loses its lock or leadership.'),
     el('div', { className: 'fields' },
-      el('span', {}, el('label', { htmlFor: 'type' }, 'Content-Type'), type),
-      el('span', { hidden: Boolean(keyspace) && !keepsTime }, el('label', { htmlFor: 'ttl' }, 'Time to live, such as 30s or 12h (empty: no end)'), ttl)),
+      el('span', { hidden: Boolean(value?.lease) }, el('label', { htmlFor: 'type' }, 'Content-Type'), type),
+      el('span', { hidden: Boolean(keyspace || value?.lease) && !keepsTime },
+        el('label', { htmlFor: 'ttl' }, 'Time to live, such as 30s or 12h (empty: no end)'), ttl)),
     el('div', { className: 'buttons' }, el('button', { className: 'main', id: 'save' }, 'Save'), button('Cancel', () => leave(cancel))));
   form.oninput = () => setUnsaved(true);
   tell('');
@@ -171,13 +180,15 @@ function editor(key, value, done, cancel = done, draft = value) {
 
 /**
  * Writes a key unless it has changed since the revision `etag`, or is there when that is undefined. Then a person decides.
- * Resolves to what was `saved`; without it the person goes on editing, and has seen the revision `etag`.
+ * Resolves to what was `saved`; without it the person goes on editing, and has seen the revision `etag` with its `lease`.
+ * The put names the lease of the revision that it replaces, since a put without one makes the key permanent.
  */
-async function write(key, mine, etag) {
+async function write(key, mine, { etag, lease }) {
   for (;;) {
     const condition = etag ? { 'If-Match': etag } : { 'If-None-Match': '*' };
     try {
-      const query = mine.ttl ? `?ttl=${encodeURIComponent(mine.ttl)}` : '';
+      const ttl = mine.ttl ? `?ttl=${encodeURIComponent(mine.ttl)}` : '';
+      const query = lease ? `?lease=${encodeURIComponent(lease)}` : ttl;
       await ask(path(KEYS, key) + query, { method: 'PUT', body: mine.text, headers: { 'Content-Type': mine.type, ...condition } });
       return { saved: 'Saved.' };
     } catch (refused) {
@@ -188,7 +199,9 @@ async function write(key, mine, etag) {
       ['edit', 'Keep editing'], ['take', 'Keep what is stored'], ['replace', 'Replace it with yours', 'danger']]);
     if (choice === 'take') return { saved: 'Yours was not saved.' };
     etag = stored?.etag;
-    if (choice === 'edit') return { etag };
+    // A key that has ended with its lease must not return as a permanent one.
+    if (stored) lease = stored.lease;
+    if (choice === 'edit') return { etag, lease };
   }
 }
 

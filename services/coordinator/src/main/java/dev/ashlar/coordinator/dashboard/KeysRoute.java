@@ -73,6 +73,7 @@ public class KeysRoute {
             "WWW-Authenticate",
             "Ashlar-Consistency",
             "Ashlar-Expires-In-Ms",
+            "Ashlar-Lease",
             "Ashlar-Revision",
             "Ashlar-Served-By",
             "Ashlar-Shard");

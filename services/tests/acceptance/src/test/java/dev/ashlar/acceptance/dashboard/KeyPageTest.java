@@ -6,6 +6,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+import dev.ashlar.acceptance.cluster.Http;
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.SharedCluster;
 
@@ -53,6 +54,45 @@ class KeyPageTest extends Dashboard {
         browser.click("Delete it");
         browser.awaitText("There is no such key.");
         assertThat(get("shop/db/url").statusCode()).isEqualTo(404);
+    }
+
+    /** Regression: the page took a lease for a time to live, and could save the key only as a permanent one. */
+    @Test
+    void editKeepsTheLeaseOfTheRevisionThatItReplaces() throws Exception {
+        Http store = new Http(cluster.stores().getFirst().ports().url(), "");
+        String team = "/v1/keyspaces/leased";
+        store.send("PUT", team, "").is(200);
+        String first = grant(store, team);
+        String second = grant(store, team);
+        store.send("PUT", team + "/kv/leader?lease=" + first, "one").is(201);
+
+        browser.load(page + "#/keyspaces");
+        browser.click("leased");
+        browser.click("leader");
+        browser.awaitText("Attached to the lease " + first);
+        browser.click("Edit");
+        browser.type("text", "edited");
+        browser.click("Save");
+        browser.awaitText("Saved.");
+        assertThat(store.send("GET", team + "/kv/leader", "").body()).isEqualTo("edited");
+        browser.awaitText("Attached to the lease " + first);
+
+        browser.click("Edit");
+        store.send("PUT", team + "/kv/leader?lease=" + second, "two").is(200);
+        browser.click("Save");
+        browser.click("Replace it with yours");
+        browser.awaitText("Attached to the lease " + second);
+        assertThat(store.send("GET", team + "/kv/leader", "").body()).isEqualTo("edited");
+
+        browser.click("Leave this keyspace");
+    }
+
+    private static String grant(Http store, String keyspace) throws Exception {
+        return store.send("POST", keyspace + "/leases", "{\"ttl\":\"1h\"}")
+                .is(201)
+                .json()
+                .path("id")
+                .asText();
     }
 
     @Test
