@@ -195,7 +195,10 @@ final class KeyWriter implements AutoCloseable {
         return retry;
     }
 
-    /** The values bypass the JSON writer, which would look at every character although base64 needs no quoting. */
+    /**
+     * The values bypass the JSON writer, which would look at every character although base64 needs no quoting. The first bytes
+     * of the body must not change: by them, a store exempts the batch from its limit on values.
+     */
     private Call request(List<BackupItem> items) {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         String before = "{\"items\":[";

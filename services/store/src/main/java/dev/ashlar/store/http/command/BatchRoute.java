@@ -63,6 +63,7 @@ public class BatchRoute {
     private final Bodies bodies;
     private final RouteSupport calls;
     private final AccessRoute access;
+    private final ValueLimit valueLimit;
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
 
     @Inject
@@ -72,13 +73,15 @@ public class BatchRoute {
             Commands commands,
             Bodies bodies,
             RouteSupport calls,
-            AccessRoute access) {
+            AccessRoute access,
+            ValueLimit valueLimit) {
         this.scopes = scopes;
         this.replicas = replicas;
         this.commands = commands;
         this.bodies = bodies;
         this.calls = calls;
         this.access = access;
+        this.valueLimit = valueLimit;
     }
 
     void register(@Observes Router router) {
@@ -130,22 +133,37 @@ public class BatchRoute {
             calls.json(request, 200, "{\"items\":[],\"failed\":0}\n");
             return;
         }
+        boolean isLimited = !valueLimit.exempts(request, body, items);
         Document answer = new Document(request, items.size());
         for (int i = 0; i < items.size(); i++) {
-            offer(request, answer.pipe, items.get(i), 0, scope, i == 0);
+            offer(request, answer.pipe, items.get(i), 0, scope, i == 0, isLimited);
         }
         answer.pipe.send();
     }
 
-    /** @param isFirst whether the write has been counted already, as the request */
+    /**
+     * Passes an item to the pipe, or refuses that item alone: the Java client batches the puts of unrelated callers.
+     *
+     * @param isFirst whether the write has been counted already, as the request
+     * @param isLimited whether the {@link ValueLimit} applies
+     */
     private void offer(
-            HttpServerRequest request, BatchPipe pipe, CommandCall item, long line, KeyScope scope, boolean isFirst) {
+            HttpServerRequest request,
+            BatchPipe pipe,
+            CommandCall item,
+            long line,
+            KeyScope scope,
+            boolean isFirst,
+            boolean isLimited) {
         String key = BatchItem.key(item.command());
         int shard = ShardHash.shardOf(key, scope.shards());
         CommandCall call;
         try {
             // The gate let any token in: the keys stand in the body.
             access.require(request, scope.need(new Permission.Write(key)));
+            if (isLimited) {
+                valueLimit.check(item.command());
+            }
             item.fence().ifPresent(fence -> Fences.check(fence, shard, scope.shards()));
             call = item.in(scope.keyspace());
             if (!isFirst) {
@@ -262,7 +280,7 @@ public class BatchRoute {
             try {
                 CommandCall call = BatchItem.parse(
                         JsonFields.parse(line, "the line", BatchItem.FIELDS), fence, Precondition.ABSENT);
-                offer(request, pipe, call, lines.number(), scope, lines.number() == 1);
+                offer(request, pipe, call, lines.number(), scope, lines.number() == 1, /* isLimited= */ true);
             } catch (ApiException refused) {
                 pipe.refused(new BatchPipe.Origin(lines.number(), JsonFields.keyIn(line)), refused);
             }

@@ -43,14 +43,22 @@ public class TxnRoute {
     private final Bodies bodies;
     private final RouteSupport calls;
     private final AccessRoute access;
+    private final ValueLimit valueLimit;
 
     @Inject
-    TxnRoute(KeyScopes scopes, Commands commands, Bodies bodies, RouteSupport calls, AccessRoute access) {
+    TxnRoute(
+            KeyScopes scopes,
+            Commands commands,
+            Bodies bodies,
+            RouteSupport calls,
+            AccessRoute access,
+            ValueLimit valueLimit) {
         this.scopes = scopes;
         this.commands = commands;
         this.bodies = bodies;
         this.calls = calls;
         this.access = access;
+        this.valueLimit = valueLimit;
     }
 
     void register(@Observes Router router) {
@@ -67,6 +75,7 @@ public class TxnRoute {
 
     private void run(HttpServerRequest request, KvCommand.Txn txn, KeyScope scope) {
         permitted(request, txn, scope);
+        valueLimit.check(txn);
         int shards = scope.shards();
         int shard = shard(txn, shards);
         RouteSupport.fence(request).ifPresent(fence -> Fences.check(fence, shard, shards));

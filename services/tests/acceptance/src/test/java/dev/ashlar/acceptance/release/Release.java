@@ -1,8 +1,13 @@
 package dev.ashlar.acceptance.release;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
+import dev.ashlar.acceptance.backup.AshlarCli.Ran;
 import dev.ashlar.launch.Programs;
 
 /**
@@ -37,6 +42,19 @@ record Release(String version, String variable, String suite, String cliModule) 
     /** The runnable jar of its command line. The manifest puts the client on the class path. */
     Path commandLine() {
         return home().resolve(cliModule, "target", "ashlar.jar");
+    }
+
+    /** Runs its command line. */
+    Ran run(List<String> arguments) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of(
+                Programs.java().toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                commandLine().toString()));
+        words.addAll(arguments);
+        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new Ran(process.waitFor(), output);
     }
 
     /** The root of its checkout. */

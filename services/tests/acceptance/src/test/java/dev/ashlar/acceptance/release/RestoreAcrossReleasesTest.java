@@ -24,7 +24,6 @@ import dev.ashlar.acceptance.cluster.Settings;
 import dev.ashlar.acceptance.cluster.Unavailable;
 import dev.ashlar.launch.Programs;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A restore is interrupted, and resumed after both the store and the command line have changed their version. */
@@ -146,14 +145,7 @@ class RestoreAcrossReleasesTest {
     private Ran ashlar(boolean isOld, String store, Object... arguments) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("-e", store, "--timeout", "2m"));
         Stream.of(arguments).map(Object::toString).forEach(words::add);
-        if (!isOld) {
-            return AshlarCli.run(store, words.toArray());
-        }
-        String jar = release.commandLine().toString();
-        words.addAll(0, List.of(Programs.java().toString(), "-XX:TieredStopAtLevel=1", "-jar", jar));
-        Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Ran(process.waitFor(), output);
+        return isOld ? release.run(words) : AshlarCli.run(store, words.toArray());
     }
 
     private static void succeeds(Ran ran) {

@@ -1,0 +1,81 @@
+package dev.ashlar.store.http.command;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+
+import io.vertx.core.http.HttpServerRequest;
+
+import dev.ashlar.access.filter.Permission;
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.common.query.QueryString;
+import dev.ashlar.store.api.AccessRoute;
+import dev.ashlar.store.config.StoreConfig;
+import dev.ashlar.store.forward.command.CommandCall;
+import dev.ashlar.store.kv.command.KvCommand;
+import dev.ashlar.store.kv.command.Precondition;
+import dev.ashlar.store.kv.command.TxnOp;
+
+/**
+ * Enforces {@code ASHLAR_VALUE_BYTES_MAX} on transactions and batches; a single put meets it while its body is read. The store
+ * that receives a request checks it before proposing, so replicas with different settings apply the same log.
+ */
+@Singleton
+class ValueLimit {
+    /**
+     * The start of every batch of the restore's {@code KeyWriter}. The restore of a prefix has no other mark in release 0.5.0,
+     * and cannot send {@code restore=true}, which would let it write closed keys.
+     */
+    private static final byte[] RESTORE_BODY = "{\"items\":[{\"value\":\"".getBytes(StandardCharsets.US_ASCII);
+
+    private final int bytesMax;
+    private final AccessRoute access;
+
+    @Inject
+    ValueLimit(StoreConfig config, AccessRoute access) {
+        this.bytesMax = config.valueBytesMax();
+        this.access = access;
+    }
+
+    /** Throws an {@link ApiException} if the command puts a value beyond the limit. Compared values may be larger. */
+    void check(KvCommand command) {
+        if (command instanceof KvCommand.Put put && put.value().length > bytesMax) {
+            throw new ApiException(
+                    ErrorCode.VALUE_TOO_LARGE,
+                    "the value of '" + put.key() + "' has more than " + bytesMax
+                            + " bytes, which is the limit. Nothing was changed");
+        }
+        if (command instanceof KvCommand.Txn txn) {
+            txn.then().forEach(this::check);
+            txn.otherwise().forEach(this::check);
+        }
+    }
+
+    private void check(TxnOp op) {
+        if (op instanceof TxnOp.Put(KvCommand.Put put)) {
+            check(put);
+        }
+    }
+
+    /**
+     * Whether a batch belongs to a restore, whose backup may have values from before the limit was lowered. Only an
+     * administrator restores, and a restore only creates keys.
+     */
+    boolean exempts(HttpServerRequest request, byte[] body, List<CommandCall> items) {
+        int compared = Math.min(body.length, RESTORE_BODY.length);
+        boolean isMarked = QueryString.findFlag(request.query(), "restore")
+                || Arrays.equals(body, 0, compared, RESTORE_BODY, 0, RESTORE_BODY.length);
+        return isMarked
+                && items.stream().allMatch(item -> creates(item.command()))
+                && access.permits(request, new Permission.Admin());
+    }
+
+    private static boolean creates(KvCommand command) {
+        return command instanceof KvCommand.Put put
+                && (put.precondition() instanceof Precondition.Absent
+                        || put.precondition() instanceof Precondition.Restored);
+    }
+}
