@@ -5,13 +5,20 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
 
+import dev.ashlar.common.error.MessageStream;
+
 /**
  * Everything a command reads from and writes to besides the network, so that a test can be the terminal.
  *
+ * @param err for messages; it escapes the control characters of each line
  * @param interactive whether a person sits at both ends: then a value ends with a line break on the screen, and
  *     standard input is not waited for
  */
 public record Terminal(InputStream in, PrintStream out, PrintStream err, Map<String, String> env, boolean interactive) {
+    public Terminal {
+        err = new MessageStream(err);
+    }
+
     /** The terminal of this process. JDK 25 again answers null where there is none. */
     @SuppressWarnings("SystemConsoleNull")
     public static Terminal ofProcess() {

@@ -46,6 +46,16 @@ class ExitCodesAndErrorsTest {
         assertThat(ran.out()).isEmpty();
     }
 
+    /** Regression: the owner of a lock could clear the screen of another user, and forge a line. */
+    @Test
+    void theTextOfOtherClientsIsEscapedInMessages() {
+        store.refuses(409, "locked", "held by a\\u001b[2J\\nforged\\u009b1m");
+
+        Ran ran = Ran.ashlar("lock", "held", "--owner", "me", "-e", store.url());
+
+        assertThat(ran.err()).contains("held by a\\u001b[2J\\nforged\\u009b1m").hasLineCount(1);
+    }
+
     @Test
     void aTimeoutOfAWriteSaysThatItsOutcomeIsUnknown() {
         store.refuses(504, "timeout", "no majority confirmed it in time");

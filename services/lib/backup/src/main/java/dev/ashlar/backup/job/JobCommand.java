@@ -1,5 +1,6 @@
 package dev.ashlar.backup.job;
 
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 import dev.ashlar.common.dns.NameCache;
+import dev.ashlar.common.error.MessageStream;
 
 /**
  * Entry point of the Jobs and the archiver: {@code backup DIRECTORY}, {@code restore PATH [--verify]} and
@@ -35,14 +37,24 @@ public final class JobCommand {
         }
         NameCache.keepLastAddresses();
         quietLogs();
-        return switch (args[0]) {
-            case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
-            case RESTORE ->
-                verifies
-                        ? RestoreJob.verify(Path.of(args[1]), environment)
-                        : RestoreJob.run(Path.of(args[1]), environment);
-            default -> ArchiveJob.run(environment);
-        };
+        // The standard streams are the Job's log.
+        PrintStream out = System.out;
+        PrintStream err = System.err;
+        System.setOut(new MessageStream(out));
+        System.setErr(new MessageStream(err));
+        try {
+            return switch (args[0]) {
+                case BACKUP -> BackupJob.run(Path.of(args[1]), environment);
+                case RESTORE ->
+                    verifies
+                            ? RestoreJob.verify(Path.of(args[1]), environment)
+                            : RestoreJob.run(Path.of(args[1]), environment);
+                default -> ArchiveJob.run(environment);
+            };
+        } finally {
+            System.setOut(out);
+            System.setErr(err);
+        }
     }
 
     /** For commands that never start Quarkus, whose log handler would queue debug records until it overflows. */

@@ -61,6 +61,25 @@ class RestoreAdviceTest {
         store.ends(0, "backup " + file);
     }
 
+    /** Regression: a key of another client could clear the operator's screen, and forge a line of the Job's log. */
+    @Test
+    void theKeysOfOtherClientsAreEscaped() {
+        String key = "a\u001b[2J\nforged";
+        store.put("default", key, "1", 0);
+        backUp("odd");
+        store.put("default", key, "2", 0);
+
+        List<String> outputs = List.of(
+                store.ends(3, whole),
+                store.ends(3, whole + " --resume"),
+                AshlarCli.runJob(Map.of("ASHLAR_STORE_URL", store.proxy.url()), "restore", file)
+                        .output());
+
+        assertThat(outputs)
+                .allSatisfy(output ->
+                        assertThat(output).contains("a\\u001b[2J\\nforged").doesNotContain("\u001b"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "team, --resume",

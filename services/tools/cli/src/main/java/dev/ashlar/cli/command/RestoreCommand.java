@@ -27,6 +27,7 @@ import dev.ashlar.client.error.AshlarException;
 import dev.ashlar.client.http.ApiClient;
 import dev.ashlar.client.http.JsonValue;
 import dev.ashlar.common.backup.BackupItem;
+import dev.ashlar.common.error.MessageStream;
 import dev.ashlar.common.syntax.Given;
 import dev.ashlar.common.syntax.Syntax;
 
@@ -167,7 +168,7 @@ public final class RestoreCommand implements Command {
     }
 
     private static int print(Session session, Plan.Steps plan) {
-        PrintStream out = session.terminal().out();
+        PrintStream out = new MessageStream(session.terminal().out());
         List<String> steps = plan.steps().stream().map(Step::text).toList();
         if (session.output() == OutputFormat.json) {
             out.println(JsonValue.line(JsonValue.object("steps", steps, "conflicts", plan.conflicts())));

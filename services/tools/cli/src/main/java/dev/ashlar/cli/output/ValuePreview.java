@@ -4,12 +4,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
+import dev.ashlar.common.error.MessageStream;
+
 /**
  * A value in one cell of a table: text shortened to what fits, anything else by its size. Never sends control
  * characters to a terminal.
  */
 public final class ValuePreview {
     private static final int CHARS_MAX = 48;
+    private static final int CODE_POINTS_MAX = 4_096;
 
     private ValuePreview() {}
 
@@ -41,22 +44,8 @@ public final class ValuePreview {
 
     /** Text with every control character as its escape. */
     public static String printable(String text) {
-        StringBuilder clean = new StringBuilder(text.length());
-        text.codePoints().limit(4096).forEach(c -> {
-            switch (c) {
-                case '\n' -> clean.append("\\n");
-                case '\r' -> clean.append("\\r");
-                case '\t' -> clean.append("\\t");
-                default -> {
-                    if (Character.isISOControl(c)) {
-                        clean.append(String.format("\\u%04x", c));
-                    } else {
-                        clean.appendCodePoint(c);
-                    }
-                }
-            }
-        });
-        return clean.toString();
+        boolean isLong = text.codePointCount(0, text.length()) > CODE_POINTS_MAX;
+        return MessageStream.escaped(isLong ? text.substring(0, text.offsetByCodePoints(0, CODE_POINTS_MAX)) : text);
     }
 
     private static String shorten(String text) {

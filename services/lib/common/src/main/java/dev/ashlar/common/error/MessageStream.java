@@ -1,0 +1,40 @@
+package dev.ashlar.common.error;
+
+import java.io.PrintStream;
+import java.util.HexFormat;
+
+/**
+ * A stream for messages, on which {@link #println(String)} prints exactly one line without control characters. Messages quote
+ * keys, owners and responses that other clients have written, which must not move the cursor or forge a line of a log.
+ */
+public final class MessageStream extends PrintStream {
+    public MessageStream(PrintStream target) {
+        super(target, true, target.charset());
+    }
+
+    @Override
+    public void println(String message) {
+        super.println(escaped(String.valueOf(message)));
+    }
+
+    /** The text with each control character as its escape in JSON. Escaping twice changes nothing more. */
+    public static String escaped(String text) {
+        StringBuilder clean = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            switch (c) {
+                case '\n' -> clean.append("\\n");
+                case '\r' -> clean.append("\\r");
+                case '\t' -> clean.append("\\t");
+                default -> {
+                    if (Character.isISOControl(c)) {
+                        clean.append("\\u").append(HexFormat.of().toHexDigits(c));
+                    } else {
+                        clean.append(c);
+                    }
+                }
+            }
+        }
+        return clean.toString();
+    }
+}
