@@ -7,7 +7,7 @@ builder='' engine=''
 
 # Sets `builder` to its version and platform, and `engine` if it runs in a container.
 find_builder() {
-  local tool advice='Or install GraalVM or Mandrel for JDK 25 (sdk install java 25-graalce), and set GRAALVM_HOME to it.'
+  local tool advice='Or install GraalVM or Mandrel for JDK 25 (sdk install java 25.0.2-graalce, or a later update), and set GRAALVM_HOME to it.'
   if [ "$(uname -s)" != Linux ] || [ "$platform" != "$own_platform" ]; then
     unset GRAALVM_HOME # it builds only for this system and architecture
     advice="On this machine, only a container can build for $platform."
@@ -19,7 +19,8 @@ find_builder() {
     GRAALVM_HOME=$(cd "$GRAALVM_HOME" && pwd)
     export GRAALVM_HOME
     builder=$("$GRAALVM_HOME/bin/native-image" --version)
-    [[ $builder == *25.* ]] || die "GRAALVM_HOME=$GRAALVM_HOME is not for JDK 25: ${builder%%$'\n'*}"
+    # The first release is "native-image 25 2025-09-16", and its updates are "native-image 25.0.1 2025-10-21" and so on.
+    [[ $builder =~ native-image\ 25([^0-9]|$) ]] || die "GRAALVM_HOME=$GRAALVM_HOME is not for JDK 25: ${builder%%$'\n'*}"
     builder+=" $(getconf GNU_LIBC_VERSION 2> /dev/null || true) ${NATIVE_IMAGE_OPTIONS:-}"
     return
   fi

@@ -51,7 +51,7 @@ class NativeBuildTest {
                 esac
                 """);
         program("native-image", """
-                case $* in *--version) echo "native-image 25.${UPDATE:-0}"; exit ;; esac
+                case $* in *--version) echo "${VERSION:-native-image 25.${UPDATE:-0}}"; exit ;; esac
                 echo "$*" > %1$s && chmod +x %1$s
                 exit ${CODE:-0}
                 """.formatted(EXECUTABLE));
@@ -102,6 +102,20 @@ class NativeBuildTest {
         assertThat(run("cached", "NATIVE_LEVEL=b").code()).isZero();
         assertThat(run("cached").code()).isEqualTo(1);
         assertThat(checkout.resolve(EXECUTABLE)).content().contains("-Ob");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "native-image 25 2025-09-16, GraalVM Runtime Environment GraalVM CE 25+37.1 (build 25+37-jvmci-b01), true",
+        "native-image 25.0.2 2026-01-20, GraalVM Runtime Environment Oracle GraalVM 25.0.2+10.1, true",
+        "native-image 25 2025-09-16, OpenJDK Runtime Environment Mandrel-25.0.0.1-Final (build 25+36-LTS), true",
+        "native-image 21.0.9 2025-10-21, GraalVM Runtime Environment GraalVM CE 21.0.9+25.1, false",
+        "native-image 26 2026-03-17, GraalVM Runtime Environment GraalVM CE 26+25.1, false"
+    })
+    void onlyTheBuildersForJdk25AreAccepted(String firstLine, String secondLine, boolean isAccepted) throws Exception {
+        Ended ended = run("build", "VERSION=" + firstLine + "\n" + secondLine);
+
+        assertThat(ended.text()).contains(isAccepted ? BUILT : "is not for JDK 25: " + firstLine);
     }
 
     @Test
