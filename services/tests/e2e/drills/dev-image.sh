@@ -40,6 +40,7 @@ spec:
   containers:
     - name: dev
       image: $REGISTRY/ashlar/dev:$built_version
+      args: [--keyspace, shop]
       volumeMounts: [{name: data, mountPath: /data}]
       readinessProbe: {httpGet: {path: /q/health/ready, port: 9000}, periodSeconds: 1}
 END
@@ -59,6 +60,7 @@ END
   eventually 60 "the namespace has its service account" kn get serviceaccount default
   dev_up 'new data'
 
+  curl -fsS "$(dev_url 8080)/v1/keyspaces/shop/leases" -d '{}' > /dev/null
   curl -fsS -X PUT "$(dev_url 8080)/v1/kv/curl" -d curl > /dev/null
   dev_etcdctl put etcdctl "$(dev_etcdctl get curl --print-value-only) etcdctl" > /dev/null
   "$(bin/find-jdk)/bin/java" -cp 'services/tools/cli/target/lib/*' "$work/Visit.java" "$(dev_url 8080)"

@@ -32,6 +32,7 @@ public final class DevCommand implements Command {
     private boolean nativeExecutables;
     private boolean etcd;
     private boolean listenAll;
+    private List<String> keyspaces;
 
     @Override
     public Syntax syntax() {
@@ -51,6 +52,10 @@ public final class DevCommand implements Command {
                         "N",
                         "Moves all ports: stores 8080, 8090, 9000 + i, coordinators 8180, 8190, 9100 + i.")
                 .otherwise("0")
+                .list(
+                        "-k, --keyspace",
+                        "NAME",
+                        "Declare a keyspace without a quota; the cluster is ready once it exists. May be repeated.")
                 .flag(
                         "--etcd",
                         "Require etcd's API, on ports 2379 + i. Without it, a taken port or older data leaves the API off.")
@@ -61,6 +66,7 @@ public final class DevCommand implements Command {
                 .flag("--native", "In a checkout: run native executables (services/*/target/*-runner) instead of jars.")
                 .examples(
                         "  ashlar dev",
+                        "  ashlar dev --keyspace shop                   with a keyspace for an application's tests",
                         "  ashlar dev --shards 6 --data .six            another cluster's data",
                         "  ashlar dev --port-offset 1000 --data .two    a second cluster next to the first",
                         "  ashlar dev --fresh                           delete the data of earlier runs",
@@ -80,6 +86,14 @@ public final class DevCommand implements Command {
         nativeExecutables = given.has("--native");
         etcd = given.has("--etcd");
         listenAll = given.has("--listen-all");
+        keyspaces = given.texts("--keyspace");
+        if (!keyspaces.isEmpty()
+                && !root.terminal().variable("ASHLAR_KEYSPACES_DIR", "").isEmpty()) {
+            throw new CliException(
+                    ExitCode.USAGE,
+                    "--keyspace and ASHLAR_KEYSPACES_DIR exclude each other, so nothing was started. Add a file for the"
+                            + " keyspace to that directory");
+        }
         options();
         Map<Service, List<String>> programs = ServicePrograms.of(root.terminal(), nativeExecutables);
         try (DevDirectory directory = DevDirectory.open(data)) {
@@ -98,7 +112,8 @@ public final class DevCommand implements Command {
 
     private DevOptions options() {
         try {
-            return new DevOptions(stores, coordinators, shards, data, new PortPlan(portOffset), etcd, listenAll);
+            return new DevOptions(
+                    stores, coordinators, shards, data, new PortPlan(portOffset), etcd, listenAll, keyspaces);
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.USAGE, e.getMessage());
         }

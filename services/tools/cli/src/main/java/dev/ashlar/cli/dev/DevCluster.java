@@ -2,6 +2,7 @@ package dev.ashlar.cli.dev;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +15,7 @@ import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
 import dev.ashlar.cli.dev.DevDirectory.Survivor;
 import dev.ashlar.cli.output.Counted;
+import dev.ashlar.common.disk.FileTree;
 import dev.ashlar.launch.Programs;
 import dev.ashlar.launch.Service;
 
@@ -42,6 +44,7 @@ public final class DevCluster {
     private void supervise(Map<Service, List<String>> programs, boolean fresh)
             throws IOException, InterruptedException {
         boolean found = useData(fresh);
+        declareKeyspaces();
         out.println("Ashlar: " + Counted.of(options.stores(), "store") + ", "
                 + Counted.of(options.coordinators(), "coordinator") + ", " + Counted.of(options.shards(), "shard")
                 + "; " + (found ? "data of an earlier run" : "new data")
@@ -54,6 +57,14 @@ public final class DevCluster {
             supervisor.run(() -> ready(supervisor));
         } finally {
             supervisor.stop();
+        }
+    }
+
+    /** Stores are not ready without their declared keyspaces, so a container's readiness probe waits for them too. */
+    private void declareKeyspaces() throws IOException {
+        FileTree.delete(options.keyspacesDir());
+        for (String name : options.keyspaces()) {
+            Files.writeString(Files.createDirectories(options.keyspacesDir()).resolve(name), "");
         }
     }
 
@@ -134,6 +145,9 @@ public final class DevCluster {
         out.println("  coordinators  " + String.join("  ", options.coordinatorUrls()));
         if (options.etcd()) {
             out.println("  etcd's API    " + String.join("  ", options.etcdAddresses()));
+        }
+        if (!options.keyspaces().isEmpty()) {
+            out.println("  keyspaces     " + String.join("  ", options.keyspaces()));
         }
         out.println("  health        http://127.0.0.1:"
                 + options.ports().of(Service.STORE, 0).management() + "/q/health   (metrics: /q/metrics)");

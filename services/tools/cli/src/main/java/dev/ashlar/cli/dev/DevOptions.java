@@ -17,13 +17,29 @@ import dev.ashlar.launch.Service;
  * @param data where data, logs and process files go
  * @param etcd whether the stores serve etcd's API, too
  * @param listenAll whether the APIs and the management ports listen on all addresses, and not only on loopback
+ * @param keyspaces the keyspaces that exist when the cluster is ready
  */
 public record DevOptions(
-        int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd, boolean listenAll) {
+        int stores,
+        int coordinators,
+        int shards,
+        Path data,
+        PortPlan ports,
+        boolean etcd,
+        boolean listenAll,
+        List<String> keyspaces) {
     public DevOptions {
         atMost("stores", stores, PortPlan.PROCESSES_PER_KIND_MAX);
         atMost("coordinators", coordinators, PortPlan.PROCESSES_PER_KIND_MAX);
         atMost("shards", shards, Limits.SHARDS_MAX);
+        keyspaces = List.copyOf(keyspaces);
+        for (String name : keyspaces) {
+            if (!name.matches("[a-z]([-a-z0-9]{0,61}[a-z0-9])?")) {
+                throw new IllegalArgumentException(
+                        "the name of a keyspace is a DNS label that begins with a letter, such as" + " team-a, not '"
+                                + name + "'");
+            }
+        }
         if (etcd && ports.etcd(0) < PortPlan.LOWEST_PORT) {
             throw new IllegalArgumentException("with this port offset, etcd's API has no port of its own");
         }
@@ -31,15 +47,15 @@ public record DevOptions(
 
     /** Options for a cluster on loopback. */
     DevOptions(int stores, int coordinators, int shards, Path data, PortPlan ports, boolean etcd) {
-        this(stores, coordinators, shards, data, ports, etcd, false);
+        this(stores, coordinators, shards, data, ports, etcd, false, List.of());
     }
 
     DevOptions withEtcd() {
-        return new DevOptions(stores, coordinators, shards, data, ports, true, listenAll);
+        return new DevOptions(stores, coordinators, shards, data, ports, true, listenAll, keyspaces);
     }
 
     DevOptions withPorts(PortPlan other) {
-        return new DevOptions(stores, coordinators, shards, data, other, etcd, listenAll);
+        return new DevOptions(stores, coordinators, shards, data, other, etcd, listenAll, keyspaces);
     }
 
     private static void atMost(String what, int number, int max) {
@@ -51,6 +67,11 @@ public record DevOptions(
     /** The cluster that these options describe. */
     public ClusterPlan plan() {
         return new ClusterPlan(stores, coordinators, shards, data, ports::of);
+    }
+
+    /** The directory that declares the keyspaces to the stores. */
+    Path keyspacesDir() {
+        return data.resolve("run/keyspaces").toAbsolutePath();
     }
 
     /** The base URLs of all coordinators. */

@@ -50,6 +50,9 @@ public final class ProcessPlan {
             // By default a store takes its share of the container; here they are several in one.
             environment.put("ASHLAR_BLOCK_CACHE_BYTES", Integer.toString(ROCKSDB_BYTES));
             environment.put("ASHLAR_MEMTABLE_BYTES", Integer.toString(ROCKSDB_BYTES));
+            if (!options.keyspaces().isEmpty()) {
+                environment.put("ASHLAR_KEYSPACES_DIR", options.keyspacesDir().toString());
+            }
             if (options.etcd()) {
                 environment.put(
                         "ASHLAR_ETCD_PORT", Integer.toString(options.ports().etcd(ordinal)));

@@ -20,8 +20,8 @@ import dev.ashlar.launch.Service;
  * Runs the processes of one local cluster.
  *
  * <ol>
- *   <li>Starts all of them, and asks every {@value #PROBE_MS} ms who is ready, until all are and every shard has a
- *       leader.
+ *   <li>Starts all of them, and asks every {@value #PROBE_MS} ms who is ready, until all are, every shard has a
+ *       leader, and the keyspaces exist.
  *   <li>Then sleeps until a process dies; says so with the last lines of its log, and starts it again when
  *       {@link RestartPolicy} says so.
  *   <li>{@link #stop}, from any thread, ends it: SIGTERM to the stores, then to the coordinators, so that stores can
@@ -167,7 +167,9 @@ public final class Supervisor {
             leadersShown = leaders;
             out.println("  leaders: " + leaders + " of " + Counted.of(options.shards(), "shard"));
         }
-        if (leaders >= options.shards() && children.stream().allMatch(Child::ready)) {
+        if (leaders >= options.shards()
+                && children.stream().allMatch(Child::ready)
+                && probe.hasKeyspaces(options.storeUrls().getFirst(), options.keyspaces())) {
             everReady = true;
             whenReady.run();
         } else if (since().compareTo(nextTold) > 0) {
@@ -184,9 +186,12 @@ public final class Supervisor {
                 .filter(c -> !c.ready())
                 .map(c -> c.spec().name())
                 .toList();
-        return names.isEmpty()
+        if (!names.isEmpty()) {
+            return String.join(", ", names);
+        }
+        return leaders < options.shards()
                 ? "leaders of " + Counted.of(options.shards() - leaders, "shard")
-                : String.join(", ", names);
+                : "the keyspaces";
     }
 
     /** How long ago this began. */

@@ -64,7 +64,7 @@ class DevPlanTest {
 
     @Test
     void listenAllOpensTheApisButNotRaft() {
-        DevOptions asked = new DevOptions(1, 1, 1, Path.of("data"), new PortPlan(0), false, true).withEtcd();
+        DevOptions asked = new DevOptions(1, 1, 1, Path.of("data"), new PortPlan(0), false, true, List.of()).withEtcd();
 
         assertThat(ProcessPlan.of(asked, PROGRAMS)).hasSize(2).allSatisfy(process -> assertThat(process.environment())
                 .containsEntry("QUARKUS_HTTP_HOST", "0.0.0.0")
