@@ -75,6 +75,11 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- `ashlar import` reads its events only, which need no reflection. -->
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+    </dependency>
     <!-- HTTP/2 for etcd's gRPC API: see dev.ashlar.cli.migrate. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>

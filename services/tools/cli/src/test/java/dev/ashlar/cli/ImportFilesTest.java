@@ -306,6 +306,122 @@ class ImportFilesTest {
                 .isEqualTo("imported 0 keys, deleted 4, unchanged 0\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"UTF-8, '', LF", "UTF-8, \uFEFF, CRLF", "UTF-16LE, \uFEFF, CRLF"})
+    void yamlIsFlattenedWithItsScalarsAsTheyWereTyped(String charset, String mark, String ending) throws IOException {
+        String text = mark + """
+                ---
+                base: &base {port: 007, tls: no}  # a comment
+                db:
+                  tls: 'yes'
+                  <<: *base
+                  hosts:
+                    - name: "gr\\u00fcn 😀"
+                    - [1.10, 1e3]
+                  "[a.b]": 2027-01-01
+                "%dev":
+                  cors: {~: true, none: [], nothing: null}
+                pem: |
+                  one
+                  two
+                color: #fff
+                ---
+                """.replace("\n", ending.replace("CR", "\r").replace("LF", "\n"));
+        Path file = Files.writeString(directory.resolve("application.yml"), text, Charset.forName(charset));
+        accepts(13);
+
+        Ran ran = ashlar(file, "--flatten");
+
+        assertThat(sent())
+                .as(ran.err())
+                .containsExactly(
+                        "base.port=007",
+                        "base.tls=no",
+                        "db.tls=yes",
+                        "db.hosts[0].name=grün 😀",
+                        "db.hosts[1][0]=1.10",
+                        "db.hosts[1][1]=1e3",
+                        "db[a.b]=2027-01-01",
+                        "db.port=007",
+                        "%dev.cors=true",
+                        "%dev.cors.none=",
+                        "%dev.cors.nothing=null",
+                        "pem=one\ntwo\n",
+                        "color=");
+        assertThat(ran.err()).contains("needs quotes (line 15)", "with a null", "empty list");
+    }
+
+    @Test
+    void nestedJsonIsFlattenedAlsoFromAPipe() {
+        String json =
+                "{\n\t// a comment\n\t\"a\": {\"b\": [1.10, -0, 1E3, true, \"x\\/y\"],},\n\t\"c\": 12345678901234567890}";
+        accepts(6);
+
+        Ran ran = Ran.ashlar(Map.of(), json, "import", "-", "--flatten", "--prefix", "p/", "-e", store.url());
+
+        assertThat(sent())
+                .as(ran.err())
+                .containsExactly(
+                        "p/a.b[0]=1.10",
+                        "p/a.b[1]=-0",
+                        "p/a.b[2]=1E3",
+                        "p/a.b[3]=true",
+                        "p/a.b[4]=x/y",
+                        "p/c=12345678901234567890");
+    }
+
+    /** A semicolon stands for a line break. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            a.yaml | a: 1;---;a: secret            | a second document begins on line 3
+            a.yaml | a: {b: 1};a: {c: secret}      | line 2 repeats the name 'a'
+            a.yaml | a.b: 1;a:;  b: secret         | lines 1 and 3 both give the key 'a.b'
+            a.yaml | a: !secret                    | line 1 has a tag
+            a.yaml | a: *secret                    | the alias on line 1
+            a.yaml | a: &x [*x]                    | the alias on line 1
+            a.yaml | a: {{ secret }}               | a template
+            a.yaml | a: {<<: secret}               | not a mapping
+            a.yaml | a:;\tb: secret                | not valid YAML at line 2
+            a.yaml | a:;\u00a0\u00a0b: secret      | line 2 is indented with non-breaking
+            a.yaml | a:;  b:\u00a0secret            | line 2 has a non-breaking space
+            a.yaml | a: 1;b: "secret               | from line 2
+            a.yaml | a: 1;b: \u001bsecret          | line 2 has the character U+001B
+            a.yaml | a=secret                      | needs names at the top level
+            a.yaml | - secret                      | this is a list
+            a.yaml | ---                           | it has no keys
+            a.json | {"a": 1,;"a": "secret"}       | line 2 repeats the name 'a'
+            a.json | {"a": 1,;"b": secret}         | not valid JSON at line 2
+            a.json | {"a": {"b": "secret"}         | cut short
+            a.json | {"a": 1};{"a": "secret"}      | a second document begins on line 2
+            """)
+    void whatCannotBeFlattenedIsRefusedWithItsCause(String name, String text, String cause) throws IOException {
+        assertFlattenRefuses(name, text.replace(';', '\n'), cause);
+    }
+
+    @Test
+    void flatteningHasLimits() throws IOException {
+        StringBuilder aliases = new StringBuilder("a0: &a0 [x, x, x, x]\n");
+        StringBuilder chain = new StringBuilder("a0: &a0 [x]\n");
+        for (int i = 1; i < 70; i++) {
+            aliases.append("a%1$d: &a%1$d [*a%2$d, *a%2$d, *a%2$d, *a%2$d]\n".formatted(i, i - 1));
+            chain.append("a%1$d: &a%1$d [*a%2$d]\n".formatted(i, i - 1));
+        }
+
+        assertFlattenRefuses("a.yaml", aliases.toString(), "with its aliases expanded");
+        assertFlattenRefuses("a.yaml", chain.toString(), "more than 64 levels");
+        assertFlattenRefuses("a.yaml", "a: " + "[".repeat(10_000), "more than 64 levels");
+        assertFlattenRefuses("a.json", "{\"a\":" + "[".repeat(10_000), "more than 64 levels");
+        assertFlattenRefuses("a.yaml", "a: " + "x".repeat(3 << 20), "larger than 3 MiB");
+    }
+
+    private void assertFlattenRefuses(String name, String text, String cause) throws IOException {
+        Ran ran = ashlar(Files.writeString(directory.resolve(name), text), "--flatten");
+
+        assertThat(ran.exit()).isEqualTo(3);
+        assertThat(ran.err()).contains(cause, "Nothing was written").doesNotContain("secret");
+        assertThat(store.asked).isEmpty();
+    }
+
     private void files(String... namesAndTexts) throws IOException {
         for (int i = 0; i < namesAndTexts.length; i += 2) {
             Path file = directory.resolve(namesAndTexts[i]);

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 
 import dev.ashlar.cli.CliException;
 import dev.ashlar.cli.ExitCode;
@@ -26,7 +27,11 @@ public final class ImportSource implements AutoCloseable {
         FOLDER,
         JSON,
         ENV,
-        PROPERTIES
+        PROPERTIES,
+        YAML,
+        NESTED_JSON,
+        /** Nested JSON if the text begins with a brace, else YAML. */
+        NESTED
     }
 
     private static final int PEEK_BYTES = 32;
@@ -51,9 +56,10 @@ public final class ImportSource implements AutoCloseable {
         return syntax.option("--prefix", "PREFIX", "Put this text in front of every key of the input, such as app/.")
                 .option(
                         "--format",
-                        "json|env|properties",
+                        "json|yaml|env|properties",
                         "Format of the file. Default: env for .env, .env.* and *.env, properties for *.properties,"
-                                + " otherwise json.")
+                                + " otherwise json. With --flatten, the name or the first character tells JSON from YAML.")
+                .flag("--flatten", "Read YAML or nested JSON into dotted keys, such as server.hosts[0].name.")
                 .flag("--allow-empty", "Accept empty input, and an export in which no key has a value.");
     }
 
@@ -73,9 +79,10 @@ public final class ImportSource implements AutoCloseable {
             return buffered(standardInput, format(given, ""), given);
         }
         if (Files.isDirectory(path)) {
-            if (given.has("--format")) {
+            if (given.has("--format") || given.has("--flatten")) {
+                String option = given.has("--format") ? "--format" : "--flatten";
                 throw new CliException(
-                        ExitCode.USAGE, "--format is for a file; in a folder, each file is the value of one key");
+                        ExitCode.USAGE, option + " is for a file; in a folder, each file is the value of one key");
             }
             return new ImportSource(path, false, Format.FOLDER, given);
         }
@@ -101,13 +108,33 @@ public final class ImportSource implements AutoCloseable {
     }
 
     private static Format format(Given given, String fileName) {
+        if (given.has("--flatten")) {
+            return nestedFormat(given, fileName);
+        }
         return switch (given.text("--format", formatOf(fileName))) {
+            case "yaml" -> throw new CliException(ExitCode.USAGE, "--format yaml needs --flatten");
             case "json" -> Format.JSON;
             case "env" -> Format.ENV;
             case "properties" -> Format.PROPERTIES;
             default ->
                 throw new CliException(
-                        ExitCode.USAGE, "--format takes json, env or properties, not '" + given.text("--format") + "'");
+                        ExitCode.USAGE,
+                        "--format takes json, yaml, env or properties, not '" + given.text("--format") + "'");
+        };
+    }
+
+    private static Format nestedFormat(Given given, String fileName) {
+        String format = given.text("--format", fileName.substring(fileName.lastIndexOf('.') + 1));
+        return switch (format) {
+            case "json", "jsonc" -> Format.NESTED_JSON;
+            case "yaml", "yml" -> Format.YAML;
+            default -> {
+                if (given.has("--format") || format.equals("env") || format.equals("properties")) {
+                    throw new CliException(
+                            ExitCode.USAGE, "--flatten is for the formats json and yaml, not '" + format + "'");
+                }
+                yield Format.NESTED;
+            }
         };
     }
 
@@ -120,10 +147,11 @@ public final class ImportSource implements AutoCloseable {
     }
 
     static IOException unknownFormat() {
-        return new IOException("its format is not known. Accepted are a folder of files, .env and .properties files"
-                + " (under another name or from a pipe: --format env or --format properties), lines such as"
-                + " {\"key\":\"a\",\"text\":\"b\"}, and the output of `ashlar export`, `etcdctl get -w json` and"
-                + " `consul kv export`. To store a whole file as one value, use `ashlar put KEY @FILE`");
+        return new IOException(
+                "its format is not known. Accepted are a folder of files, .env and .properties files"
+                        + " (under another name or from a pipe: --format env or --format properties), lines such as"
+                        + " {\"key\":\"a\",\"text\":\"b\"}, and the output of `ashlar export`, `etcdctl get -w json` and"
+                        + " `consul kv export`. YAML and nested JSON need --flatten. To store a whole file as one value, use `ashlar put KEY @FILE`");
     }
 
     /** Makes items with a TTL invalid, for a keyspace that would refuse them. */
@@ -152,6 +180,7 @@ public final class ImportSource implements AutoCloseable {
                 switch (format) {
                     case ENV -> DotEnv.read(TextFile.read(in, false, items), items);
                     case PROPERTIES -> JavaProperties.read(TextFile.read(in, true, items), items);
+                    case YAML, NESTED_JSON, NESTED -> flatten(TextFile.read(in, false, items), items);
                     default -> complete = JsonExport.read(in, items, allowsEmpty);
                 }
             }
@@ -161,6 +190,14 @@ public final class ImportSource implements AutoCloseable {
                     + " if it is meant to be empty, add --allow-empty");
         }
         return items;
+    }
+
+    private void flatten(String text, Items items) throws IOException, InterruptedException {
+        boolean isJson = format == Format.NESTED ? text.stripLeading().startsWith("{") : format == Format.NESTED_JSON;
+        Optional<Tree> root = isJson ? JsonTree.read(text, items) : YamlTree.read(text, items);
+        if (root.isPresent()) {
+            DottedKeys.put(root.get(), items);
+        }
     }
 
     private static void refuseBackups(InputStream in) throws IOException {

@@ -51,14 +51,15 @@ public final class ImportCommand implements Command {
     @Override
     public Syntax syntax() {
         return ImportSource.withOptions(
-                        new Syntax("import", "Write keys from a folder, a .env or .properties file, or an export."))
+                        new Syntax("import", "Write keys from a folder, a file of settings, or an export."))
                 .description(
                         "The whole input is validated first; if any of it is invalid, nothing is written. Existing keys"
                                 + " are replaced. An import is not atomic: if it fails midway, it says how far it got,"
                                 + " and can be run again.")
                 .argument(
                         "FILE",
-                        "A folder (one key for each file), a .env or .properties file, lines such as"
+                        "A folder (one key for each file), a .env or .properties file, YAML or nested JSON with --flatten,"
+                                + " lines such as"
                                 + " {\"key\":\"app/a\",\"text\":\"hello\"}, or the output of `ashlar export`, `etcdctl get"
                                 + " -w json` or `consul kv export`; - is standard input.")
                 .flag(
@@ -72,6 +73,7 @@ public final class ImportCommand implements Command {
                 .examples(
                         "  ashlar import app.jsonl",
                         "  ashlar import .env --prefix shop/env/",
+                        "  ashlar import application.yaml --flatten --prefix shop/",
                         "  ashlar import config --prefix app/ --prune     make app/ equal to the folder config",
                         "  etcdctl get --prefix '' -w json | ashlar import -",
                         "  consul kv export | ashlar import - --if-absent");

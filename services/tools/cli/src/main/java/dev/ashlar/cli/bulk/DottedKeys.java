@@ -1,0 +1,93 @@
+package dev.ashlar.cli.bulk;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Flattens a {@link Tree} into the property names of Spring and Quarkus, such as {@code server.hosts[0].name}. The limits apply
+ * to the expanded document, since a few lines of aliases can stand for billions of keys.
+ */
+final class DottedKeys {
+    static final String NULL_NOTE = "with a null, which is stored as the text that was typed";
+
+    private static final int NODES_MAX = 500_000;
+    private static final int CHARS_MAX = 32 << 20;
+
+    private final Map<String, Tree.Scalar> values = new LinkedHashMap<>();
+    private final Items items;
+    private int nodes;
+    private long chars;
+
+    private DottedKeys(Items items) {
+        this.items = items;
+    }
+
+    static void put(Tree root, Items items) throws IOException, InterruptedException {
+        if (!(root instanceof Tree.Mapping)) {
+            throw new IOException("--flatten needs names at the top level, but this is "
+                    + (root instanceof Tree.Sequence
+                            ? "a list"
+                            : "one value; in YAML, a name ends with a colon and a blank"));
+        }
+        DottedKeys keys = new DottedKeys(items);
+        keys.add("", root, 0);
+        for (Map.Entry<String, Tree.Scalar> entry : keys.values.entrySet()) {
+            items.put(
+                    "line " + entry.getValue().line(),
+                    entry.getKey(),
+                    entry.getValue().text());
+        }
+    }
+
+    /** @param depth the number of mappings and sequences around the node */
+    private void add(String key, Tree node, int depth) throws IOException {
+        Tree.checkDepth(depth, node.line());
+        chars += key.length()
+                + (node instanceof Tree.Scalar scalar ? scalar.text().length() : 0);
+        if (++nodes > NODES_MAX || chars > CHARS_MAX) {
+            throw new IOException(
+                    "with its aliases expanded, it has more than " + NODES_MAX + " nodes or 32 MiB; split it");
+        }
+        switch (node) {
+            case Tree.Scalar scalar -> addValue(key, scalar);
+            case Tree.Sequence(int line, var list) -> {
+                for (int i = 0; i < list.size(); i++) {
+                    add(key + "[" + i + "]", list.get(i), depth + 1);
+                }
+                if (list.isEmpty()) {
+                    addEmpty(key, line);
+                }
+            }
+            case Tree.Mapping(int line, var entries) -> {
+                for (Map.Entry<String, Tree> entry : entries.entrySet()) {
+                    add(joined(key, entry.getKey()), entry.getValue(), depth + 1);
+                }
+                if (entries.isEmpty() && depth > 0) {
+                    addEmpty(key, line);
+                }
+            }
+        }
+    }
+
+    /** In Quarkus, {@code ~} names the value of the parent itself. In Spring, a name in brackets takes no dot. */
+    private static String joined(String parent, String name) {
+        if (name.equals("~")) {
+            return parent;
+        }
+        return parent.isEmpty() || name.startsWith("[") ? parent + name : parent + "." + name;
+    }
+
+    private void addEmpty(String key, int line) throws IOException {
+        items.noteKey("line " + line, "with an empty list or mapping, stored as an empty value");
+        addValue(key, new Tree.Scalar(line, ""));
+    }
+
+    private void addValue(String key, Tree.Scalar value) throws IOException {
+        Tree.Scalar earlier = values.putIfAbsent(key, value);
+        if (earlier != null) {
+            throw new IOException("lines " + earlier.line() + " and " + value.line() + " both give the key '" + key
+                    + "'; remove one");
+        }
+    }
+}

@@ -1,0 +1,91 @@
+package dev.ashlar.cli.bulk;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+
+/** Reads nested JSON with Jackson's streaming parser. Comments and trailing commas are accepted, as in many settings files. */
+final class JsonTree {
+    private final JsonParser parser;
+    private final Items items;
+
+    private JsonTree(JsonParser parser, Items items) {
+        this.parser = parser;
+        this.items = items;
+    }
+
+    /** The only document of the text; empty if there is none. */
+    static Optional<Tree> read(String text, Items items) throws IOException {
+        JsonFactory json = JsonFactory.builder()
+                .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+                .build();
+        try (JsonParser parser = json.createParser(text)) {
+            return new JsonTree(parser, items).document();
+        }
+    }
+
+    private Optional<Tree> document() throws IOException {
+        try {
+            if (parser.nextToken() == null) {
+                return Optional.empty();
+            }
+            Tree root = node(1);
+            if (parser.nextToken() != null) {
+                throw new IOException("a second document begins on line " + line()
+                        + ". Import one at a time, or leave out" + " --flatten for the lines of an export");
+            }
+            return Optional.of(root);
+        } catch (JsonEOFException cut) {
+            throw new IOException(
+                    "it ends before its last quote or bracket is closed, so it may have been cut short", cut);
+        } catch (JsonProcessingException invalid) {
+            // Jackson's message would quote the text, which may be a secret.
+            throw new IOException(
+                    "it is not valid JSON at line " + parser.currentLocation().getLineNr() + ", column "
+                            + parser.currentLocation().getColumnNr()
+                            + ". Check the commas, the brackets, the double quotes and the backslashes there",
+                    invalid);
+        }
+    }
+
+    /** Reads the node that begins at the current token. */
+    private Tree node(int depth) throws IOException {
+        int line = line();
+        if (parser.hasToken(JsonToken.START_OBJECT)) {
+            Tree.checkDepth(depth, line);
+            Tree.Mapping mapping = new Tree.Mapping(line, new LinkedHashMap<>());
+            while (parser.nextToken() != JsonToken.END_OBJECT) {
+                int nameLine = line();
+                String name = parser.currentName();
+                parser.nextToken();
+                mapping.add(nameLine, name, node(depth + 1));
+            }
+            return mapping;
+        }
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            Tree.checkDepth(depth, line);
+            List<Tree> list = new ArrayList<>();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                list.add(node(depth + 1));
+            }
+            return new Tree.Sequence(line, list);
+        }
+        if (parser.hasToken(JsonToken.VALUE_NULL)) {
+            items.noteKey("line " + line, DottedKeys.NULL_NOTE);
+        }
+        return new Tree.Scalar(line, parser.getText());
+    }
+
+    private int line() {
+        return parser.currentTokenLocation().getLineNr();
+    }
+}

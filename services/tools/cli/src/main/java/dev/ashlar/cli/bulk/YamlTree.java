@@ -1,0 +1,216 @@
+package dev.ashlar.cli.bulk;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
+import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
+
+/**
+ * Reads YAML from the events of SnakeYAML, the parser of Spring and Quarkus. Events need no reflection, and keep {@code no} and
+ * {@code 007} as text. Messages name lines and never quote values, which may be secrets.
+ */
+final class YamlTree {
+    /** SnakeYAML's own default. Its time grows with the square of a scalar's length. */
+    private static final int CHARS_MAX = 3 << 20;
+
+    /** An alias costs nothing until it is flattened, but a merge copies entries. */
+    private static final int MERGED_ENTRIES_MAX = 1_000_000;
+
+    private static final Pattern KNOWN_TAG =
+            Pattern.compile("tag:yaml\\.org,2002:(str|int|float|bool|null|timestamp|map|seq)");
+    private static final Set<String> NULLS = Set.of("~", "null", "Null", "NULL");
+    private static final Pattern ODD_INDENTATION = Pattern.compile("\\p{Zs}");
+    private static final Pattern ODD_SEPARATOR = Pattern.compile("(?m)^[- ]*+[\\w.-]++:\\xA0");
+
+    private final Parser parser;
+    private final Items items;
+    /** Only complete nodes, so that no node can contain itself. */
+    private final Map<String, Tree> anchors = new HashMap<>();
+
+    private long mergedEntries;
+
+    private YamlTree(String text, Items items) {
+        this.parser = new ParserImpl(new StreamReader(text), new LoaderOptions());
+        this.items = items;
+    }
+
+    /** The only document of the text that is not empty; empty if there is none. */
+    static Optional<Tree> read(String text, Items items) throws IOException {
+        if (text.length() > CHARS_MAX) {
+            throw new IOException("it is larger than 3 MiB, the limit for YAML; split it");
+        }
+        Matcher oddSpace = ODD_SEPARATOR.matcher(text);
+        if (oddSpace.find()) {
+            // YAML would take the name and its value for one text.
+            throw new IOException("line " + TextFile.lineAt(text, oddSpace.start())
+                    + " has a non-breaking space after its colon; use an ordinary space");
+        }
+        try {
+            return new YamlTree(text, items).onlyDocument();
+        } catch (MarkedYAMLException invalid) {
+            String begun = invalid.getContextMark() == null
+                    ? ""
+                    : " (" + invalid.getContext() + " from line "
+                            + (invalid.getContextMark().getLine() + 1) + ")";
+            throw new IOException(
+                    "it is not valid YAML at line " + (invalid.getProblemMark().getLine() + 1) + ", column "
+                            + (invalid.getProblemMark().getColumn() + 1) + ": " + invalid.getProblem() + begun,
+                    invalid);
+        } catch (ReaderException control) {
+            throw new IOException(
+                    "line " + TextFile.lineAt(text, text.indexOf(control.getCodePoint())) + " has the character U+"
+                            + String.format("%04X", control.getCodePoint()) + ", which YAML does not allow",
+                    control);
+        } catch (YAMLException | IllegalArgumentException invalid) {
+            throw new IOException("it is not valid YAML: " + invalid.getMessage(), invalid);
+        }
+    }
+
+    private Optional<Tree> onlyDocument() throws IOException {
+        Optional<Tree> only = Optional.empty();
+        while (!parser.checkEvent(Event.ID.StreamEnd)) {
+            if (parser.getEvent().is(Event.ID.DocumentStart)) {
+                Tree root = node(1);
+                boolean isEmpty =
+                        root instanceof Tree.Scalar scalar && scalar.text().isEmpty();
+                if (!isEmpty && only.isPresent()) {
+                    throw new IOException(
+                            "a second document begins on line " + root.line() + ", as for a profile of Spring."
+                                    + " Put each into a file of its own, and import it with its own --prefix");
+                }
+                only = isEmpty ? only : Optional.of(root);
+            }
+        }
+        return only;
+    }
+
+    private Tree node(int depth) throws IOException {
+        NodeEvent event = (NodeEvent) parser.getEvent();
+        int line = event.getStartMark().getLine() + 1;
+        if (event instanceof AliasEvent) {
+            Tree target = anchors.get(event.getAnchor());
+            if (target == null) {
+                throw new IOException(
+                        "the alias on line " + line + " names no anchor that ends before it. If the value is"
+                                + " text that begins with *, put it in quotes");
+            }
+            return target;
+        }
+        // Within its own node, a name must not mean an earlier anchor.
+        anchors.remove(event.getAnchor());
+        Tree node;
+        if (event instanceof ScalarEvent scalar) {
+            checkTag(scalar.getTag(), line);
+            node = scalar(scalar, line);
+        } else {
+            checkTag(((CollectionStartEvent) event).getTag(), line);
+            Tree.checkDepth(depth, line);
+            node = event.is(Event.ID.MappingStart) ? mapping(line, depth) : sequence(line, depth);
+        }
+        if (event.getAnchor() != null) {
+            anchors.put(event.getAnchor(), node);
+        }
+        return node;
+    }
+
+    private static void checkTag(String tag, int line) throws IOException {
+        if (tag != null && !KNOWN_TAG.matcher(tag).matches()) {
+            throw new IOException(
+                    "line " + line + " has a tag, whose meaning would be lost. If the value is text that begins"
+                            + " with !, put it in quotes");
+        }
+    }
+
+    private Tree scalar(ScalarEvent scalar, int line) {
+        if (scalar.isPlain()
+                && !scalar.getValue().isEmpty()
+                && scalar.getEndMark().getLine() + 1 > line) {
+            items.noteKey(
+                    "line " + line,
+                    "with an unquoted value of several lines, which were joined; is a blank missing after a colon?");
+        }
+        return new Tree.Scalar(line, scalar.getValue());
+    }
+
+    private Tree value(int depth) throws IOException {
+        if (parser.peekEvent() instanceof ScalarEvent scalar && scalar.isPlain()) {
+            String place = "line " + (scalar.getStartMark().getLine() + 1);
+            if (scalar.getValue().isEmpty()) {
+                items.noteKey(place, "without a value, stored as empty; a value that begins with # or & needs quotes");
+            } else if (NULLS.contains(scalar.getValue())) {
+                items.noteKey(place, DottedKeys.NULL_NOTE);
+            }
+        }
+        return node(depth);
+    }
+
+    private Tree sequence(int line, int depth) throws IOException {
+        List<Tree> list = new ArrayList<>();
+        while (!parser.checkEvent(Event.ID.SequenceEnd)) {
+            list.add(value(depth + 1));
+        }
+        parser.getEvent();
+        return new Tree.Sequence(line, list);
+    }
+
+    private Tree mapping(int line, int depth) throws IOException {
+        Tree.Mapping mapping = new Tree.Mapping(line, new LinkedHashMap<>());
+        List<Tree> merged = new ArrayList<>();
+        while (!parser.checkEvent(Event.ID.MappingEnd)) {
+            boolean isPlain = parser.peekEvent() instanceof ScalarEvent scalar && scalar.isPlain();
+            Tree key = node(depth + 1);
+            if (!(key instanceof Tree.Scalar(int nameLine, String name))) {
+                throw new IOException("line " + key.line() + " has a name that is not text. If it is a template such as"
+                        + " {{ name }}, render the file first, or put the value in quotes");
+            }
+            if (isPlain && ODD_INDENTATION.matcher(name).lookingAt()) {
+                throw new IOException(
+                        "line " + nameLine + " is indented with non-breaking or wide spaces, as text from a web"
+                                + " page often is; use ordinary spaces");
+            }
+            Tree value = value(depth + 1);
+            if (isPlain && name.equals("<<")) {
+                merged.addAll(value instanceof Tree.Sequence several ? several.items() : List.of(value));
+                countMerged(merged.size());
+            } else {
+                mapping.add(nameLine, name, value);
+            }
+        }
+        parser.getEvent();
+        for (Tree source : merged) {
+            if (!(source instanceof Tree.Mapping defaults)) {
+                throw new IOException(
+                        "the mapping on line " + line + " merges something with << that is not a mapping");
+            }
+            countMerged(defaults.entries().size());
+            defaults.entries().forEach(mapping.entries()::putIfAbsent);
+        }
+        return mapping;
+    }
+
+    private void countMerged(int entries) throws IOException {
+        mergedEntries += entries;
+        if (mergedEntries > MERGED_ENTRIES_MAX) {
+            throw new IOException("its merges with << copy more than " + MERGED_ENTRIES_MAX + " entries");
+        }
+    }
+}
