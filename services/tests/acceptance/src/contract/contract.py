@@ -201,6 +201,7 @@ def generated_clients_work(url, cluster):
         "Python": [built / "venv/bin/python", built / "python/calls.py"],
         "Go": [built / "go/calls/calls"],
         "TypeScript": ["node", built / "typescript-fetch/calls.js"],
+        "Quarkus": [built / "java", "-jar", built / "quarkus/target/quarkus-app/quarkus-run.jar"],
     }.items():
         works = subprocess.run(command, env=environment, timeout=READY_S).returncode == 0
         print(f"the generated {language} client {'works' if works else 'does NOT work'}", flush=True)
