@@ -3141,6 +3141,10 @@ components:
           $ref: "#/components/schemas/ClusterSummary"
         archive:
           $ref: "#/components/schemas/ArchiveStatus"
+        warnings:
+          type: array
+          items:
+            type: string
     ShardInfo:
       type: object
       required:

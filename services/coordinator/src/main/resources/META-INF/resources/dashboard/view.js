@@ -22,7 +22,7 @@ async function look() {
   try {
     const view = await json(page?.timeline && page.part.isConnected ? '/v1/cluster?timeline=true' : '/v1/cluster');
     // A coordinator of another version may leave out what this page knows.
-    seen = { problems: [], stores: [], shards: [], coordinators: [], ...view, at: new Date() };
+    seen = { problems: [], warnings: [], stores: [], shards: [], coordinators: [], ...view, at: new Date() };
     staleSince = null;
     const word = seen.summary?.progressing ? 'progressing' : seen.health;
     health.textContent = word;
@@ -38,7 +38,7 @@ async function look() {
 function draw() {
   if (!seen || !page?.part.isConnected) return;
   const stale = staleSince ? [`The coordinator does not respond. This is the state at ${staleSince.toLocaleTimeString()}.`] : [];
-  const problems = [...stale, ...seen.problems];
+  const problems = [...stale, ...seen.problems, ...seen.warnings];
   page.part.classList.toggle('stale', stale.length > 0);
   const tone = !staleSince && seen.summary?.progressing ? 'progressing' : seen.health;
   redraw(page.part, el('p', { id: 'summary', className: tone, hidden: !seen.summary?.text }, seen.summary?.text ?? ''),

@@ -1,5 +1,6 @@
 package dev.ashlar.coordinator.boot;
 
+import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -145,6 +146,7 @@ public class CoordinatorNode {
                 .memberOf(() -> content.formation().map(Formation::clusterId).orElse(""));
         marker = new RunMarker(directory.path(), version);
         peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
+        access.peers().senders().identify(Senders.Kind.COORDINATOR, config.name(), httpAddress(), peers::advertisedAddress);
         LOG.infof("coordinator %s, data in %s", self(), directory.path());
         var unused = loop.scheduleWithFixedDelay(this::runOnce, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
@@ -251,7 +253,8 @@ public class CoordinatorNode {
                 phase.word(),
                 stop == null ? "" : String.join("; ", stop.reasons()),
                 marker.crash(),
-                runs == null ? List.of() : runs.group().alarms());
+                runs == null ? List.of() : runs.group().alarms(),
+                access.peers().senders().warnings());
     }
 
     /** What a member last reported of its process; empty when it has never responded. */
@@ -340,6 +343,9 @@ public class CoordinatorNode {
     private void startGroup() throws IOException, InterruptedException {
         if (content.formation().isEmpty()) {
             decideFormation();
+        } else {
+            // Before the Raft port opens: it admits unknown names, also those of a copy of this cluster.
+            lastAnswers = askPeers();
         }
         if (content.formation().isPresent()) {
             try {
@@ -414,8 +420,9 @@ public class CoordinatorNode {
 
     private void refreshPeers() {
         long nowMs = System.nanoTime() / 1_000_000;
-        // The leader shows the phases of the others, so it asks as often as stores send heartbeats.
-        boolean urgent = running.group().leads() || !silentMembers().isEmpty();
+        // The leader shows the phases of the others, so it asks as often as stores send heartbeats. A refused
+        // peer may have moved.
+        boolean urgent = running.group().leads() || !silentMembers().isEmpty() || !access.peers().senders().warnings().isEmpty();
         if (askedMs == 0 || nowMs - askedMs >= (urgent ? ASK_URGENTLY_EVERY_MS : ASK_EVERY_MS)) {
             var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
             storeAddresses().forEach(access.peers()::prefetch);

@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.disk.StartRefusedException;
@@ -54,6 +55,7 @@ final class GroupStart {
                 .orElseThrow(() -> new StartRefusedException("the disk " + directory.path() + " belongs to one of "
                         + formation.members() + ", but this process is " + self + ". Was ASHLAR_NAME changed?"));
         Path data = directory.path();
+        Senders senders = access.peers().senders();
         RaftHost host = MicroRaftHost.open(
                 vertx,
                 new HostOptions(
@@ -72,7 +74,8 @@ final class GroupStart {
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
-                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format())),
+                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, directory.format()))
+                                .withSender(senders::own, senders::admits),
                         /* keepsReserve= */ false,
                         // The control loops need a lease without gaps, and no client request waits for them.
                         /* fastFailover= */ false));

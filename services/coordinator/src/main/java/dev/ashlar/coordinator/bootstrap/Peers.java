@@ -18,6 +18,8 @@ import io.vertx.core.http.RequestOptions;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.peer.Discovery;
+import dev.ashlar.access.peer.PeerRules;
+import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.BootstrapStatus;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
@@ -69,7 +71,7 @@ public final class Peers {
     private Future<Answer> askOne(String address) {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.GET)
-                .setAbsoluteURI(address + "/internal/v1/bootstrap")
+                .setAbsoluteURI(address + PeerRules.BOOTSTRAP)
                 .setTimeout(TIMEOUT_MS);
         return access.exchange(http, options, Buffer.buffer())
                 .map(answer -> answer.status() == 200 && answer.body().length() <= BODY_BYTES_MAX
@@ -124,6 +126,15 @@ public final class Peers {
     /** {@code host:port} of the API of a node ({@code name.diskid}); empty when it is not known. */
     public String httpAddress(String nodeId) {
         return known(nodeId).map(known -> known.status().httpAddress()).orElse("");
+    }
+
+    /**
+     * {@code host:port} of the API of the coordinator with a name, whichever disk it has; empty when it is not known.
+     * Stores count as unknown: one that has moved must register, and one that was replaced must learn that it is fenced.
+     */
+    public String advertisedAddress(Senders.Kind kind, String name) {
+        Known known = kind == Senders.Kind.COORDINATOR ? byName.get(name) : null;
+        return known == null ? "" : known.status().httpAddress();
     }
 
     /** Whether the node has responded within the given time, in milliseconds. */

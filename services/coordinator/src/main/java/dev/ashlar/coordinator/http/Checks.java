@@ -73,7 +73,8 @@ final class Checks {
                 beat.load(),
                 beat.firstNotice(),
                 beat.rollout() == null ? null : valid(beat.rollout()),
-                beat.archive());
+                beat.archive(),
+                list("warnings", beat.warnings(), Limits.WARNINGS_MAX).stream().map(Checks::shortened).toList());
     }
 
     private static RolloutTarget valid(RolloutTarget target) {

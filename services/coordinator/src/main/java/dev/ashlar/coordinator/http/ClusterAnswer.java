@@ -1,5 +1,8 @@
 package dev.ashlar.coordinator.http;
 
+import dev.ashlar.coordinator.membership.StoreSeen;
+import dev.ashlar.common.Limits;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +79,25 @@ public class ClusterAnswer {
                 leading.isPresent()
                         ? Summaries.of(state, stores, coordinators, health, phases, rollout)
                         : ClusterSummary.NONE,
-                ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE));
+                ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE),
+                refusedPeers(phases));
+    }
+
+    /** The peers that running stores and coordinators refuse. Several of them report the same line. */
+    private List<String> refusedPeers(StorePhases phases) {
+        Stream<List<String>> ofStores = phases.observed().stores().values().stream()
+                .filter(store -> store.freshAt(phases.nowMs()))
+                .map(StoreSeen::warnings);
+        Stream<List<String>> ofCoordinators = node.members().stream()
+                .flatMap(member -> node.heard(member).stream())
+                .filter(heard -> !heard.missed())
+                .map(heard -> heard.report().warnings());
+        return Stream.concat(ofStores, ofCoordinators)
+                .flatMap(List::stream)
+                .distinct()
+                .sorted()
+                .limit(Limits.WARNINGS_MAX)
+                .toList();
     }
 
     /** A follower knows the map but not who is alive. */

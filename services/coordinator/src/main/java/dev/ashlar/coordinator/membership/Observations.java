@@ -102,7 +102,8 @@ public final class Observations {
                         troubleMs(beat, series, nowMs),
                         beat.load(),
                         beat.rollout(),
-                        beat.archive()));
+                        beat.archive(),
+                        beat.warnings()));
         replicas.values().forEach(report -> {
             recordLeader(state, report, nowMs);
             recordMembers(report);

@@ -28,6 +28,7 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  * @param load null from a version that does not report it
  * @param rollout null when the store does not know its StatefulSet
  * @param archive null when the store expects no archiver
+ * @param warnings the store's lines for the status
  */
 public record StoreSeen(
         long incarnation,
@@ -44,7 +45,8 @@ public record StoreSeen(
         Map<String, Long> troubleMs,
         StoreLoad load,
         RolloutTarget rollout,
-        ArchiveStatus archive) {
+        ArchiveStatus archive,
+        List<String> warnings) {
     /** Since before the first heartbeat that this coordinator received. */
     public static final long ALWAYS = Long.MIN_VALUE;
 
@@ -56,6 +58,17 @@ public record StoreSeen(
         orphans = List.copyOf(orphans);
         alarms = List.copyOf(alarms);
         troubleMs = Map.copyOf(troubleMs);
+        warnings = List.copyOf(warnings);
+    }
+
+    /** The heartbeat of a release before 0.6.0. */
+    public StoreSeen(
+            long incarnation, long lastMs, long sinceMs, StoreState state, Map<Integer, ReplicaReport> replicas,
+            List<ClusterCommand.ReplicaRef> orphans, List<String> alarms, long dataBytes, long diskFreeBytes,
+            Readiness readiness, long readySinceMs, Map<String, Long> troubleMs, StoreLoad load, RolloutTarget rollout,
+            ArchiveStatus archive) {
+        this(incarnation, lastMs, sinceMs, state, replicas, orphans, alarms, dataBytes, diskFreeBytes, readiness,
+                readySinceMs, troubleMs, load, rollout, archive, List.of());
     }
 
     /**

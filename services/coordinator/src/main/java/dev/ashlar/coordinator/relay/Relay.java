@@ -55,8 +55,8 @@ public final class Relay {
 
     /** @param index position of the address in its {@link Request} */
     private record Opened(int index, String address, HttpClientRequest request) {
-        String foreignReason() {
-            return address + " belongs to another cluster";
+        String foreignReason(MultiMap refusal) {
+            return address + Responses.describeOtherCluster(refusal);
         }
     }
 
@@ -84,7 +84,7 @@ public final class Relay {
                 .recover(cause -> Future.failedFuture(lost(opened, cause)))
                 .compose(response -> Responses.isOfOtherCluster(response.headers())
                         ? exchange(
-                                open(request, opened.index() + 1, timeoutMs, opened.foreignReason()),
+                                open(request, opened.index() + 1, timeoutMs, opened.foreignReason(response.headers())),
                                 request,
                                 body,
                                 timeoutMs)
@@ -128,7 +128,7 @@ public final class Relay {
                                 }
                                 int next = sendsBody ? request.addresses().size() : opened.index() + 1;
                                 stream(
-                                        open(request, next, 0, opened.foreignReason()),
+                                        open(request, next, 0, opened.foreignReason(response.headers())),
                                         client,
                                         request,
                                         sendsBody,

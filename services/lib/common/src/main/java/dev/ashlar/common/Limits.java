@@ -227,6 +227,9 @@ public final class Limits {
     /** Notices in one heartbeat. Beyond it: {@code invalid_argument}. */
     public static final int NOTICES_MAX = 16;
 
+    /** Warnings in one heartbeat, and refused peers in the status. Further peers are refused without being named. */
+    public static final int WARNINGS_MAX = 16;
+
     /** One frame of a backup, in bytes: the largest item, or a few hundred KiB of smaller ones. */
     public static final int BACKUP_FRAME_BYTES_MAX = 2 << 20;
 

@@ -16,22 +16,32 @@ import io.vertx.core.net.NetServerOptions;
  * @param proof what this process shows when it dials, at most 255 bytes
  * @param accepts whether a dialling process may come in with its proof, which is empty when it has shown none. On the event
  *     loop
+ * @param sender the name and the advertised address that this process states when it dials
+ * @param admitsSender whether a dialling process may come in with that statement, which is empty from releases before
+ *     0.6.0. On the event loop
  */
 public record PeerSecurity(
         UnaryOperator<NetClientOptions> client,
         UnaryOperator<NetServerOptions> server,
         Supplier<String> proof,
-        Predicate<String> accepts) {
+        Predicate<String> accepts,
+        Supplier<String> sender,
+        Predicate<String> admitsSender) {
     /** Plain TCP, for anybody. */
     public static final PeerSecurity NONE = new PeerSecurity(UnaryOperator.identity(), UnaryOperator.identity());
 
     /** Security by the sockets alone. */
     public PeerSecurity(UnaryOperator<NetClientOptions> client, UnaryOperator<NetServerOptions> server) {
-        this(client, server, () -> "", shown -> true);
+        this(client, server, () -> "", shown -> true, () -> "", stated -> true);
     }
 
     /** The same sockets, with proofs in the handshakes. */
     public PeerSecurity withProof(Supplier<String> own, Predicate<String> ofOthers) {
-        return new PeerSecurity(client, server, own, ofOthers);
+        return new PeerSecurity(client, server, own, ofOthers, sender, admitsSender);
+    }
+
+    /** The same, with the sender's statement in the handshakes. */
+    public PeerSecurity withSender(Supplier<String> own, Predicate<String> ofOthers) {
+        return new PeerSecurity(client, server, proof, accepts, own, ofOthers);
     }
 }

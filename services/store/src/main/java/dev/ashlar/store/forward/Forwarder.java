@@ -190,7 +190,7 @@ public class Forwarder {
 
     private static Forwarded answered(HttpClientResponse response, Buffer body) {
         if (Responses.isOfOtherCluster(response.headers())) {
-            return new Forwarded.NotSent("another cluster has the address");
+            return new Forwarded.NotSent("the store" + Responses.describeOtherCluster(response.headers()));
         }
         int status = response.statusCode();
         return Responses.isProxyError(status, response.headers(), body) || isForeignSuccess(response)

@@ -22,6 +22,8 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.common.cluster.ArchiveStatus;
+import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.ShardInfo;
@@ -158,7 +160,10 @@ public class ClusterResource {
                 leaderless || stalled || shards.isEmpty() ? "unavailable" : problems.isEmpty() ? "ok" : "degraded",
                 problems,
                 access.isOn(),
-                Timeline.NONE);
+                Timeline.NONE,
+                ClusterSummary.NONE,
+                ArchiveStatus.NONE,
+                map.warnings().filter(_ -> current).orElseGet(access.peers().senders()::warnings));
     }
 
     /** The problems of the other stores by the map, when no coordinator reports the problems itself. */

@@ -1,5 +1,6 @@
 package dev.ashlar.store.lifecycle;
 
+import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -254,6 +255,7 @@ public class StoreNode {
         if (!marker.crash().isEmpty()) {
             membership.report(new StoreEvent(EventKinds.STORE_CRASHED, marker.crash()));
         }
+        Senders senders = access.peers().senders();
         replicas.start(
                 storage,
                 new HostOptions(
@@ -272,7 +274,8 @@ public class StoreNode {
                         access.certificates()
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
-                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format())),
+                                .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format()))
+.withSender(senders::own, senders::admits),
                         config.logReserve(),
                         config.fastFailover()),
                 response.logPosition(),

@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -28,11 +29,16 @@ public class ClusterMap {
 
     private record Addresses(String http, String peer) {}
 
-    private record View(MapState state, Map<String, Addresses> addresses, Map<Integer, ShardInfo> shards) {}
+    /**
+     * @param addresses by node id
+     * @param newest by name: the store that registered last, since a lost disk keeps its name and its former address
+     */
+    private record View(MapState state, Map<String, Addresses> addresses, Map<String, StoreInfo> newest, Map<Integer, ShardInfo> shards) {}
 
     private volatile View view = view(MapState.EMPTY);
     private volatile List<CoordinatorInfo> coordinators = List.of();
     private volatile Optional<List<String>> problems = Optional.empty();
+    private volatile Optional<List<String>> warnings = Optional.empty();
     private volatile boolean confirmed;
     private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
@@ -58,6 +64,11 @@ public class ClusterMap {
     /** The problems of the cluster by the last heartbeat response; empty when the coordinator's version sends none. */
     public Optional<List<String>> problems() {
         return problems;
+    }
+
+    /** The warnings of the cluster, like {@link #problems}. */
+    public Optional<List<String>> warnings() {
+        return warnings;
     }
 
     /** Whether a coordinator has responded to a heartbeat of this process. Until then the map is that of the disk. */
@@ -95,6 +106,17 @@ public class ClusterMap {
         return addresses == null ? "" : addresses.http();
     }
 
+    /** API address of the process with a name, as {@code host:port}; empty when it is unknown. */
+    String advertisedAddress(Senders.Kind kind, String name) {
+        return switch (kind) {
+            case STORE -> {
+                StoreInfo store = view.newest().get(name);
+                yield store == null ? "" : store.httpAddress();
+            }
+            case COORDINATOR -> view.state().coordinators().getOrDefault(name, "");
+        };
+    }
+
     public Optional<ShardInfo> shard(int shard) {
         return Optional.ofNullable(view.shards().get(shard));
     }
@@ -112,7 +134,7 @@ public class ClusterMap {
     /** Records the cluster id and the number of shards. The caller has checked them against {@link #state()}. */
     void registered(RegisterResponse response) throws IOException {
         MapState old = view.state();
-        replace(new MapState(response.clusterId(), response.shards(), old.epoch(), old.map(), old.stores()));
+        replace(new MapState(response.clusterId(), response.shards(), old.epoch(), old.map(), old.stores(), old.coordinators()));
     }
 
     /**
@@ -123,14 +145,19 @@ public class ClusterMap {
         // A coordinator of an earlier version does not say, and what another said may be outdated.
         coordinators = response.coordinators() == null ? List.of() : response.coordinators();
         problems = Optional.ofNullable(response.problems());
+        warnings = Optional.ofNullable(response.warnings());
         MapState old = view.state();
         boolean newMap =
                 response.shards() != null && !response.shards().isEmpty() && response.mapEpoch() >= old.epoch();
         boolean newStores = response.stores() != null && !response.stores().isEmpty();
         List<StoreInfo> stores = newStores ? response.stores() : old.stores();
-        MapState state = newMap
-                ? new MapState(old.clusterId(), old.shards(), response.mapEpoch(), response.shards(), stores)
-                : new MapState(old.clusterId(), old.shards(), old.epoch(), old.map(), stores);
+        MapState state = new MapState(
+                old.clusterId(),
+                old.shards(),
+                newMap ? response.mapEpoch() : old.epoch(),
+                newMap ? response.shards() : old.map(),
+                stores,
+                addressesOf(coordinators, old.coordinators()));
         try {
             replace(state);
         } catch (IOException full) {
@@ -142,6 +169,15 @@ public class ClusterMap {
         finalizedFormat = response.format();
         confirmed = true;
         onUpdate.run();
+    }
+
+    /** A leading coordinator has no address of a member that has been down since its own start: the last one stays. */
+    private static Map<String, String> addressesOf(List<CoordinatorInfo> reported, Map<String, String> before) {
+        Map<String, String> addresses = new HashMap<>(before);
+        reported.stream()
+                .filter(coordinator -> !coordinator.httpAddress().isEmpty())
+                .forEach(coordinator -> addresses.put(coordinator.name(), coordinator.httpAddress()));
+        return addresses;
     }
 
     /** Sets the task that runs after each heartbeat response. */
@@ -160,11 +196,13 @@ public class ClusterMap {
 
     private static View view(MapState state) {
         Map<String, Addresses> addresses = new HashMap<>();
+        Map<String, StoreInfo> newest = new HashMap<>();
         for (StoreInfo store : state.stores()) {
+            newest.merge(store.name(), store, (one, other) -> one.incarnation() > other.incarnation() ? one : other);
             addresses.put(store.name() + "." + store.diskId(), new Addresses(store.httpAddress(), store.peerAddress()));
         }
         Map<Integer, ShardInfo> shards = new HashMap<>();
         state.map().forEach(info -> shards.put(info.shard(), info));
-        return new View(state, Map.copyOf(addresses), Map.copyOf(shards));
+        return new View(state, Map.copyOf(addresses), Map.copyOf(newest), Map.copyOf(shards));
     }
 }

@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,7 @@ public class Membership {
             IntConsumer format)
             throws IOException {
         map.load(new MapFile(disk, json));
+        access.peers().senders().identify(Senders.Kind.STORE, as.name(), as.httpAddress(), map::advertisedAddress);
         access.peers().memberOf(() -> map.state().clusterId());
         LastStart lastStart = new LastStart(disk.path(), mark(disk));
         identity = as;

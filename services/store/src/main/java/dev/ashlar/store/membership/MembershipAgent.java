@@ -363,7 +363,8 @@ final class MembershipAgent implements AutoCloseable {
                 stats.load(),
                 notices.firstNumber(),
                 stats.rollout().orElse(null),
-                stats.archive().orElse(null));
+                stats.archive().orElse(null),
+                peers.senders().warnings());
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);
         if (response.fenced()) {
             registration = new Registration(true, false, true, incarnation, coordinators.last(), "");

@@ -1,5 +1,13 @@
 package dev.ashlar.store.membership;
 
+import dev.ashlar.common.disk.DataDirectory;
+import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.cluster.CoordinatorInfo;
+import dev.ashlar.access.peer.Senders.Kind;
+import org.junit.jupiter.api.io.TempDir;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.file.Path;
+import java.io.IOException;
 import java.util.List;
 
 import org.junit.jupiter.api.Test;
@@ -12,7 +20,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ClusterMapTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     private final ClusterMap map = new ClusterMap();
+
+    @TempDir
+    Path directory;
 
     /** Regression: a starting store told clients to finalize a finalized cluster, and they did not retry. */
     @Test
@@ -24,6 +37,45 @@ class ClusterMapTest {
 
         heartbeat(4);
         assertRetryable();
+    }
+
+    @Test
+    void aNameHasTheAddressOfTheDiskThatRegisteredLast() throws IOException {
+        try (DataDirectory disk = DataDirectory.open(directory)) {
+            map.load(new MapFile(disk, JSON));
+
+            heartbeat(List.of(store("lost", 1), store("new", 3), store("older", 2)), List.of());
+
+            assertThat(map.advertisedAddress(Kind.STORE, "store-0")).isEqualTo("new:80");
+            assertThat(map.advertisedAddress(Kind.STORE, "store-1")).isEmpty();
+            assertThat(map.advertisedAddress(Kind.COORDINATOR, "store-0")).isEmpty();
+        }
+    }
+
+    /** A store that starts without coordinators must still refuse those of a copy. */
+    @Test
+    void theAddressOfACoordinatorOutlastsItsOutageAndARestart() throws IOException {
+        try (DataDirectory disk = DataDirectory.open(directory)) {
+            map.load(new MapFile(disk, JSON));
+            heartbeat(List.of(), List.of(new CoordinatorInfo("c-0", "first:80", false)));
+            heartbeat(List.of(), List.of(new CoordinatorInfo("c-0", "moved:80", false)));
+            heartbeat(List.of(), List.of(new CoordinatorInfo("c-0", "", false)));
+
+            ClusterMap restarted = new ClusterMap();
+            restarted.load(new MapFile(disk, JSON));
+
+            assertThat(restarted.advertisedAddress(Kind.COORDINATOR, "c-0")).isEqualTo("moved:80");
+        }
+    }
+
+    private static StoreInfo store(String host, long incarnation) {
+        return new StoreInfo(
+                "store-0", "%016x".formatted(incarnation), "", "up", incarnation, host + ":80", host + ":90", "", 0, 0, 0, 0,
+                List.of(), null, "", "", 0, 0);
+    }
+
+    private void heartbeat(List<StoreInfo> stores, List<CoordinatorInfo> coordinators) {
+        map.update(new HeartbeatResponse(false, 0, List.of(), stores, List.of(), 4, 0, coordinators, null, null));
     }
 
     private void heartbeat(int format) {

@@ -10,5 +10,11 @@ public final class ClusterHeader {
     /** Value in the refusal by another cluster, which does not reveal its id before it has checked a token. */
     public static final String OTHER = "other";
 
+    /**
+     * The header in which a store or coordinator states its name and its advertised address, since 0.6.0. The refusal of
+     * that sender has this header too, beside {@link #OTHER}.
+     */
+    public static final String SENDER = "Ashlar-Sender";
+
     private ClusterHeader() {}
 }

@@ -5,6 +5,7 @@ import java.util.List;
 /**
  * Response of {@code GET /v1/cluster}. {@code source} is the process whose view it is; {@code authoritative} is true from
  * the leading coordinator; {@code health} is ok, degraded or unavailable, and {@code problems} gives the reasons.
+ * {@code warnings} need a person's attention, but do not affect the health. Each begins with a code and a colon.
  */
 public record ClusterView(
         String clusterId,
@@ -19,7 +20,8 @@ public record ClusterView(
         boolean auth,
         Timeline timeline,
         ClusterSummary summary,
-        ArchiveStatus archive) {
+        ArchiveStatus archive,
+        List<String> warnings) {
     /** Follows "shard N" in the problem of a shard that has a leader, but too few voters that store entries. */
     public static final String CANNOT_COMMIT = " cannot commit writes";
 
@@ -27,6 +29,39 @@ public record ClusterView(
         timeline = timeline == null ? Timeline.NONE : timeline;
         summary = summary == null ? ClusterSummary.NONE : summary;
         archive = archive == null ? ArchiveStatus.NONE : archive;
+        warnings = warnings == null ? List.of() : warnings;
+    }
+
+    /** A view without warnings. */
+    public ClusterView(
+            String clusterId,
+            String source,
+            boolean authoritative,
+            long mapEpoch,
+            List<ShardInfo> shards,
+            List<StoreInfo> stores,
+            List<CoordinatorInfo> coordinators,
+            String health,
+            List<String> problems,
+            boolean auth,
+            Timeline timeline,
+            ClusterSummary summary,
+            ArchiveStatus archive) {
+        this(
+                clusterId,
+                source,
+                authoritative,
+                mapEpoch,
+                shards,
+                stores,
+                coordinators,
+                health,
+                problems,
+                auth,
+                timeline,
+                summary,
+                archive,
+                null);
     }
 
     /** A view without a summary. */
@@ -72,6 +107,7 @@ public record ClusterView(
                 auth,
                 other,
                 summary,
-                archive);
+                archive,
+                warnings);
     }
 }

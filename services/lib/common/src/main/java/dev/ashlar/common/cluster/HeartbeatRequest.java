@@ -11,6 +11,7 @@ import java.util.List;
  * @param firstNotice sequence number of the first of {@code notices} in this process, from 1; 0 from an older version
  * @param rollout null outside Kubernetes, and from an older version
  * @param archive null when the store expects no archiver, and from an older version
+ * @param warnings lines for {@link ClusterView#warnings}; null from an older version
  */
 public record HeartbeatRequest(
         String name,
@@ -30,4 +31,15 @@ public record HeartbeatRequest(
         StoreLoad load,
         long firstNotice,
         RolloutTarget rollout,
-        ArchiveStatus archive) {}
+        ArchiveStatus archive,
+        List<String> warnings) {
+    /** A heartbeat as releases before 0.6.0 send it. */
+    public HeartbeatRequest(
+            String name, String diskId, long incarnation, String state, List<ReplicaReport> replicas,
+            List<OrderResult> results, List<String> alarms, long dataBytes, long diskFreeBytes, String readiness,
+            List<StoreEvent> notices, List<ReplicaCheck> checks, long view, long logPosition, StoreLoad load,
+            long firstNotice, RolloutTarget rollout, ArchiveStatus archive) {
+        this(name, diskId, incarnation, state, replicas, results, alarms, dataBytes, diskFreeBytes, readiness, notices,
+                checks, view, logPosition, load, firstNotice, rollout, archive, List.of());
+    }
+}

@@ -6,8 +6,8 @@ import java.util.List;
  * Response to a heartbeat: the state of the cluster, and orders for the store. Shards and stores are omitted if the
  * store has them already, according to the {@code view} in its request; {@code view} is 0 from a version that does not
  * number its views. {@code fenced} means that a newer incarnation exists: stop serving. {@code format} is the data
- * format to which the cluster is finalized, 0 from a version that does not report it. {@code coordinators} and
- * {@code problems}, which are those of {@link ClusterView}, are null from such a version.
+ * format to which the cluster is finalized, 0 from a version that does not report it. {@code coordinators},
+ * {@code problems} and {@code warnings}, which are those of {@link ClusterView}, are null from such a version.
  */
 public record HeartbeatResponse(
         boolean fenced,
@@ -18,8 +18,9 @@ public record HeartbeatResponse(
         int format,
         long view,
         List<CoordinatorInfo> coordinators,
-        List<String> problems) {
-    /** Response without the coordinators and the problems. */
+        List<String> problems,
+        List<String> warnings) {
+    /** Response without the coordinators, the problems and the warnings. */
     public HeartbeatResponse(
             boolean fenced,
             long mapEpoch,
@@ -28,7 +29,7 @@ public record HeartbeatResponse(
             List<Order> orders,
             int format,
             long view) {
-        this(fenced, mapEpoch, shards, stores, orders, format, view, List.of(), null);
+        this(fenced, mapEpoch, shards, stores, orders, format, view, List.of(), null, null);
     }
 
     /** Response without a data format and a view number. */
@@ -37,9 +38,18 @@ public record HeartbeatResponse(
         this(fenced, mapEpoch, shards, stores, orders, 0, 0);
     }
 
-    /** This response with the coordinators and the problems of a view. */
+    /** This response with the coordinators, the problems and the warnings of a view. */
     public HeartbeatResponse with(ClusterView cluster) {
         return new HeartbeatResponse(
-                fenced, mapEpoch, shards, stores, orders, format, view, cluster.coordinators(), cluster.problems());
+                fenced,
+                mapEpoch,
+                shards,
+                stores,
+                orders,
+                format,
+                view,
+                cluster.coordinators(),
+                cluster.problems(),
+                cluster.warnings());
     }
 }

@@ -8,9 +8,10 @@ import java.util.List;
  * @param phase the word of a {@link Phase}
  * @param crash how the previous process on its disk ended; empty after a planned stop
  * @param alarms see {@link Alarms}
+ * @param warnings lines for {@link ClusterView#warnings}
  */
 public record ProcessReport(
-        String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms) {
+        String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms, List<String> warnings) {
     /** Of an older version, which reports only that it runs. */
     public static final ProcessReport UNKNOWN = new ProcessReport("", 0, Phase.SERVING.word(), "", "", List.of());
 
@@ -19,5 +20,12 @@ public record ProcessReport(
         phaseReason = phaseReason == null ? "" : phaseReason;
         crash = crash == null ? "" : crash;
         alarms = alarms == null ? List.of() : List.copyOf(alarms);
+        warnings = warnings == null ? List.of() : List.copyOf(warnings);
+    }
+
+    /** A report as releases before 0.6.0 send it. */
+    public ProcessReport(
+            String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms) {
+        this(version, incarnation, phase, phaseReason, crash, alarms, List.of());
     }
 }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 import io.vertx.core.AbstractVerticle;
@@ -33,6 +34,7 @@ import dev.ashlar.mvcc.EtcdError;
  */
 public final class EtcdServer {
     private static final String CLUSTER = ClusterHeader.NAME.toLowerCase(Locale.ROOT);
+    private static final String SENDER = ClusterHeader.SENDER.toLowerCase(Locale.ROOT);
 
     private final Vertx vertx;
     private final List<Loop> loops = new CopyOnWriteArrayList<>();
@@ -48,13 +50,13 @@ public final class EtcdServer {
      * @param progressEveryMs how often watches that asked for it learn that nothing has happened
      * @param eventLoops number of event loops that serve the port
      * @param origins whether a request to the JSON gateway may pass, since it is not that of a foreign web page
-     * @param isOtherCluster whether a request with this {@link ClusterHeader} must be refused
+     * @param isOtherCluster whether a request with this {@link ClusterHeader} and this sender must be refused
      */
     public record Settings(
             long progressEveryMs,
             int eventLoops,
             Predicate<Exchange> origins,
-            Predicate<String> isOtherCluster,
+            BiPredicate<String, String> isOtherCluster,
             CallListener listener,
             Budget budget) {}
 
@@ -66,7 +68,7 @@ public final class EtcdServer {
                 options,
                 backends,
                 new Settings(
-                        progressEveryMs, eventLoops, any -> true, any -> false, CallListener.NONE, Budget.ofHeap()));
+                        progressEveryMs, eventLoops, any -> true, (_, _) -> false, CallListener.NONE, Budget.ofHeap()));
     }
 
     /** Opens the port. */
@@ -165,7 +167,7 @@ public final class EtcdServer {
         /** Finds the keyspace of a request, and keeps its body until then. */
         private Future<Backend> keyspace(Exchange request, Caller caller, boolean isPublic) {
             Future<Backend> keyspace;
-            if (settings.isOtherCluster().test(request.header(CLUSTER))) {
+            if (settings.isOtherCluster().test(request.header(CLUSTER), request.header(SENDER))) {
                 keyspace = Future.failedFuture(
                         EtcdError.LEADER_UNREACHABLE.exception("This store belongs to another cluster"));
             } else {

@@ -90,6 +90,10 @@ class CallTest {
                         .awaitEnd()
                         .message())
                 .contains("another cluster");
+        assertThat(client.json("/v3/kv/put", put, "Ashlar-Cluster", "own", "Ashlar-Sender", "copy")
+                        .awaitEnd()
+                        .http())
+                .isEqualTo(503);
         assertThat(backend.revision()).isEqualTo(revision);
         assertThat(client.json("/v3/kv/put", put, "Ashlar-Cluster", "own")
                         .awaitEnd()

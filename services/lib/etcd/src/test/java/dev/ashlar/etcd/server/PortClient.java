@@ -62,7 +62,7 @@ final class PortClient implements AutoCloseable {
                 50,
                 1,
                 request -> request.header("origin").isEmpty(),
-                "foreign"::equals,
+                (cluster, sender) -> cluster.equals("foreign") || sender.equals("copy"),
                 (call, error, nanos) -> ended.add(call.method().map(Enum::name).orElse("?") + " "
                         + error.map(Enum::name).orElse("OK")),
                 Budget.ofHeap());

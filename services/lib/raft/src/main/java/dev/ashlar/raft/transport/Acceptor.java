@@ -22,8 +22,9 @@ import dev.ashlar.raft.transport.Handshake.Purpose;
  *
  * <ol>
  *   <li>A socket whose data does not begin with the magic is closed without a response.
- *   <li>A peer without a valid proof, or with another protocol version, cluster or target node, and a process that {@link IncarnationGuard} knows
- *       to be replaced, get the reason before the connection is closed.
+ *   <li>A peer without a valid proof, or with another protocol version, cluster or target node, a process that is known
+ *       at another address, and one that {@link IncarnationGuard} knows to be replaced, get the reason before the
+ *       connection is closed.
  *   <li>A handshake that does not finish in time is closed. When too many are unfinished, the oldest is closed.
  *   <li>A second frame connection of a process replaces its first.
  * </ol>
@@ -117,6 +118,11 @@ final class Acceptor {
         }
         if (!hello.toNodeId().equals(local.options().nodeId())) {
             return Optional.of("wrong node: this is " + local.options().nodeId());
+        }
+        // Before the guard: a copy of the cluster has higher incarnations, which would shut out the original's
+        // processes.
+        if (!local.options().security().admitsSender().test(hello.sender())) {
+            return Optional.of(IncarnationGuard.nameOf(hello.fromNodeId()) + " is known at another address");
         }
         if (open - pending.size() >= TransportLimits.INBOUND_CONNECTIONS_MAX) {
             return Optional.of("too many connections");

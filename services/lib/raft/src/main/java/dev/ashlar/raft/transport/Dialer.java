@@ -103,7 +103,8 @@ final class Dialer {
                 local.incarnation().get(),
                 nodeId,
                 local.options().security().proof().get(),
-                local.handler().promise()))));
+                local.handler().promise(),
+                local.options().security().sender().get()))));
     }
 
     private void check(Handshake.Answer answer, String nodeId, HandshakeReader reader) throws IOException {

@@ -54,6 +54,7 @@ final class Handshake {
      * @param toNodeId the intended peer, since its address may have been reused by another process
      * @param proof see {@link dev.ashlar.raft.PeerSecurity}. Older versions neither write nor read it
      * @param promise minor versions below 3 neither write nor read it
+     * @param sender see {@link dev.ashlar.raft.PeerSecurity}. Releases before 0.6.0 neither write nor read it
      */
     record Hello(
             Purpose purpose,
@@ -62,7 +63,8 @@ final class Handshake {
             long incarnation,
             String toNodeId,
             String proof,
-            PeerPromise promise) {}
+            PeerPromise promise,
+            String sender) {}
 
     /**
      * Response of the accepting process.
@@ -83,6 +85,9 @@ final class Handshake {
         putText(body, hello.toNodeId);
         putText(body, hello.proof);
         body.putLong(hello.promise.voteNanos()).put((byte) (hello.promise.shortLease() ? 1 : 0));
+        // A name and a host name together may exceed the 255 bytes of the other texts.
+        byte[] sender = hello.sender.getBytes(StandardCharsets.UTF_8);
+        body.putShort((short) sender.length).put(sender);
         return envelope(body.flip());
     }
 
@@ -107,7 +112,8 @@ final class Handshake {
                     body.hasRemaining() ? getText(body) : "",
                     body.hasRemaining()
                             ? new PeerPromise(body.getLong(), body.hasRemaining() && body.get() == 1)
-                            : PeerPromise.NONE);
+                            : PeerPromise.NONE,
+                    body.hasRemaining() ? getText(body, body.getShort() & 0xffff) : "");
         } catch (java.nio.BufferUnderflowException e) {
             throw new ProtocolException("handshake is too short");
         }
@@ -171,7 +177,11 @@ final class Handshake {
     }
 
     private static String getText(ByteBuffer in) {
-        byte[] bytes = new byte[in.get() & 0xff];
+        return getText(in, in.get() & 0xff);
+    }
+
+    private static String getText(ByteBuffer in, int length) {
+        byte[] bytes = new byte[length];
         in.get(bytes);
         return new String(bytes, StandardCharsets.UTF_8);
     }

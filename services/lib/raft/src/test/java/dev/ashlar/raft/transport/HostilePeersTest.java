@@ -7,9 +7,12 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.zip.CRC32C;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -70,6 +73,46 @@ class HostilePeersTest {
         });
         assertThat(inboxB.numbers()).doesNotContain(3);
         assertThat(b.stats().connectionsRefused()).isPositive();
+    }
+
+    /** Regression: the original's processes refused each other for good once a copy had shown a higher incarnation. */
+    @Test
+    void aSenderAtAnotherAddressIsRefusedBeforeItsIncarnationCountsAndUntilTheMapChanges() throws Exception {
+        AtomicReference<String> known = new AtomicReference<>("original");
+        peers.startAs("b", B, 1, inboxB, stated -> stated.equals(known.get()));
+        String elsewhere = "x".repeat(330);
+        TcpTransport copy = peers.startAs(elsewhere, A, 2, new Inbox(), _ -> true);
+        TcpTransport original = peers.startAs("original", A, 1, new Inbox(), _ -> true);
+
+        await().untilAsserted(() -> {
+            sendNow(copy, B, frame(1, 4));
+            assertThat(copy.stats().peers().get(B).lastError()).contains("store-0 is known at another address");
+        });
+        await().until(() -> {
+            sendNow(original, B, frame(2, 4));
+            return inboxB.numbers().contains(2);
+        });
+        assertThat(inboxB.numbers()).doesNotContain(1);
+
+        known.set(elsewhere);
+        await().until(() -> {
+            sendNow(copy, B, frame(3, 4));
+            return inboxB.numbers().contains(3);
+        });
+    }
+
+    @Test
+    void theHandshakeOfAnOlderReleaseStatesNoSender() throws Exception {
+        TcpTransport b = peers.startAs("b", B, 1, inboxB, String::isEmpty);
+        byte[] current = hello(CLUSTER, A, 1, B);
+        ByteBuffer older = ByteBuffer.wrap(Arrays.copyOf(current, current.length - Short.BYTES));
+        int end = older.capacity() - Integer.BYTES;
+        older.putShort(Handshake.PREFIX_BYTES - Short.BYTES, (short) (end - Handshake.PREFIX_BYTES));
+        CRC32C crc = new CRC32C();
+        crc.update(older.array(), 0, end);
+        older.putInt(end, (int) crc.getValue());
+
+        assertThat(answerTo(b, older.array()).accepted()).isTrue();
     }
 
     @Test
@@ -240,7 +283,7 @@ class HostilePeersTest {
     }
 
     private static byte[] hello(String cluster, String from, long incarnation, String to) {
-        return Handshake.encode(new Hello(Purpose.FRAMES, cluster, from, incarnation, to, "", PeerPromise.NONE));
+        return Handshake.encode(new Hello(Purpose.FRAMES, cluster, from, incarnation, to, "", PeerPromise.NONE, ""));
     }
 
     private static byte[] joined(byte[] first, byte[] second) {

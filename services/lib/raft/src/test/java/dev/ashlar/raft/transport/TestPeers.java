@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -122,6 +123,23 @@ final class TestPeers implements AutoCloseable {
         return transport;
     }
 
+    /** Starts a transport that states a sender, and checks those of others. Only incarnation 1 is in the firewall. */
+    TcpTransport startAs(String sender, String nodeId, long incarnation, PeerHandler handler, Predicate<String> admits)
+            throws IOException {
+        PeerSecurity security = PeerSecurity.NONE.withSender(() -> sender, admits);
+        TcpTransport transport = TcpTransport.start(
+                vertx,
+                options(nodeId, incarnation, CLUSTER, firewall.addressesFor(nodeId), security),
+                handler,
+                QUICK,
+                new Names());
+        transports.add(transport);
+        if (incarnation == 1) {
+            firewall.register(nodeId, transport.port());
+        }
+        return transport;
+    }
+
     /** Starts a transport whose free disk space is below the reserve. */
     TcpTransport startOnAFullDisk(String nodeId) throws IOException {
         HostOptions options = new HostOptions(
@@ -146,6 +164,15 @@ final class TestPeers implements AutoCloseable {
     }
 
     static HostOptions options(String nodeId, long incarnation, String cluster, Function<String, String> addresses) {
+        return options(nodeId, incarnation, cluster, addresses, PeerSecurity.NONE);
+    }
+
+    private static HostOptions options(
+            String nodeId,
+            long incarnation,
+            String cluster,
+            Function<String, String> addresses,
+            PeerSecurity security) {
         return new HostOptions(
                 cluster,
                 nodeId,
@@ -159,7 +186,7 @@ final class TestPeers implements AutoCloseable {
                 0,
                 0,
                 0,
-                PeerSecurity.NONE,
+                security,
                 false,
                 true);
     }

@@ -27,6 +27,8 @@ import dev.ashlar.common.error.ErrorCode;
  * <ol>
  *   <li>A request names its cluster once the sender knows it, and the receiver refuses another cluster before it acts.
  *       A request that names none is served.
+ *   <li>Such a request also states its sender, and the receiver refuses a copy of its own cluster in the same way
+ *       ({@link Senders}).
  *   <li>Only a refusal that demonstrably comes from an Ashlar process proves that nothing was executed. A caller that
  *       acts on a refusal asks {@link Responses}.
  *   <li>A failed lookup keeps the last address for as long as this cluster responds there ({@link Names}).
@@ -34,8 +36,13 @@ import dev.ashlar.common.error.ErrorCode;
  */
 public final class PeerRules {
     private static final CharSequence CLUSTER = HttpHeaders.createOptimized(ClusterHeader.NAME);
+    private static final CharSequence SENDER = HttpHeaders.createOptimized(ClusterHeader.SENDER);
+
+    /** The read by which coordinators learn each other's addresses. A coordinator that has moved needs it first. */
+    public static final String BOOTSTRAP = "/internal/v1/bootstrap";
 
     private final Names names;
+    private final Senders senders = new Senders(System::nanoTime);
     private volatile Supplier<String> clusterId = () -> "";
 
     public PeerRules(Names names) {
@@ -62,14 +69,24 @@ public final class PeerRules {
         }
     }
 
-    /** Whether a request names another cluster than that of this process; an empty id names none. */
-    public boolean isOtherCluster(String named) {
-        String own = named.isEmpty() ? "" : clusterId.get();
-        return !own.isEmpty() && !own.equals(named);
+    /** The check of senders, which the Raft port shares. */
+    public Senders senders() {
+        return senders;
     }
 
     /**
-     * Checks the cluster that a received request names, and marks the response. A process without a cluster has no data
+     * Whether a request comes from another cluster than that of this process, or from a copy of it.
+     *
+     * @param named the cluster that the request names; empty for none
+     * @param sender the statement of its sender; empty for none
+     */
+    public boolean isOtherCluster(String named, String sender) {
+        String own = named.isEmpty() ? "" : clusterId.get();
+        return !own.isEmpty() && !(own.equals(named) && senders.admits(sender));
+    }
+
+    /**
+     * Checks the cluster and the sender that a received request names, and marks the response. A process without a cluster has no data
      * to protect, and must respond to the coordinators that it is about to join.
      *
      * @throws ApiException {@code no_leader}, which every sender understands as "nothing was executed, try again"
@@ -80,11 +97,19 @@ public final class PeerRules {
         if (own.isEmpty()) {
             return;
         }
-        if (isOtherCluster(named)) {
+        String sender = request.getHeader(SENDER);
+        if (isOtherCluster(named, sender == null || BOOTSTRAP.equals(request.path()) ? "" : sender)) {
             // Behind a Service, only a new connection can reach another pod.
             request.response()
                     .putHeader(CLUSTER, ClusterHeader.OTHER)
                     .putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            if (own.equals(named)) {
+                request.response().putHeader(SENDER, "refused");
+                throw new ApiException(
+                        ErrorCode.NO_LEADER,
+                        "this cluster knows the sender at another address. Nothing was changed. A process that has moved"
+                                + " is admitted once the coordinators have announced its address");
+            }
             throw new ApiException(
                     ErrorCode.NO_LEADER,
                     "the request has reached a process of another cluster. Nothing was changed. If this lasts, check the"
@@ -103,7 +128,7 @@ public final class PeerRules {
             HttpClient client, RequestOptions request, Function<Future<HttpClientRequest>, Future<T>> then) {
         String own = clusterId.get();
         if (!own.isEmpty()) {
-            request.putHeader(CLUSTER, own);
+            request.putHeader(CLUSTER, own).putHeader(SENDER, senders.own());
         }
         CompletableFuture<InetAddress> found = names.address(request.getHost());
         // The usual case, on the way of every forwarded request: no hop to another turn of the loop.

@@ -42,9 +42,19 @@ public final class Responses {
         return false;
     }
 
-    /** Whether a process of another cluster has refused the request, and so has executed nothing. */
+    /**
+     * Whether a process of another cluster has refused the request, and so has executed nothing. To a copy of a cluster,
+     * the original is another cluster.
+     */
     public static boolean isOfOtherCluster(MultiMap headers) {
         return ClusterHeader.OTHER.equals(headers.get(ClusterHeader.NAME));
+    }
+
+    /** The reason to report for {@linkplain #isOfOtherCluster such a refusal}, after the address of its process. */
+    public static String describeOtherCluster(MultiMap headers) {
+        return headers.contains(ClusterHeader.SENDER)
+                ? " refuses this process, which it knows at another address"
+                : " belongs to another cluster";
     }
 
     /** Whether a response has the media type of Ashlar's errors, which some gateways use too. */

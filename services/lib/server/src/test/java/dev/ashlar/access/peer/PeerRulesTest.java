@@ -76,6 +76,42 @@ class PeerRulesTest {
         assertThat(Responses.isOfOtherCluster(response.headers())).isEqualTo(!isServed);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "original:80, /internal/call,         true",
+        "copy:80,     /internal/call,         false",
+        "copy:80,     /v1/kv/relayed,         false",
+        "copy:80,     /internal/v1/bootstrap, true"
+    })
+    void aSenderThatIsKnownAtAnotherAddressIsRefused(String advertised, String path, boolean isServed)
+            throws Exception {
+        sender.memberOf(() -> "a");
+        sender.senders().identify(Senders.Kind.COORDINATOR, "c-0", advertised, (_, _) -> "");
+        receiver.peers().memberOf(() -> "a");
+        receiver.peers().senders().identify(Senders.Kind.COORDINATOR, "c-1", "receiver:80", (_, _) -> "original:80");
+
+        HttpAnswer response = call(path);
+
+        assertThat(response.status()).isEqualTo(isServed ? 200 : 503);
+        assertThat(executed).hasValue(isServed ? 1 : 0);
+        assertThat(Responses.isOfOtherCluster(response.headers())).isEqualTo(!isServed);
+        assertThat(Responses.describeOtherCluster(response.headers()).contains("another address"))
+                .isEqualTo(!isServed);
+    }
+
+    /** The check precedes that of the token, so only a request that knows the cluster id may add to the status. */
+    @Test
+    void aSenderOfAnotherClusterIsNotNamedInTheStatus() throws Exception {
+        sender.memberOf(() -> "b");
+        sender.senders().identify(Senders.Kind.STORE, "store-0", "stranger:80", (_, _) -> "");
+        receiver.peers().memberOf(() -> "a");
+        receiver.peers().senders().identify(Senders.Kind.STORE, "store-1", "receiver:80", (_, _) -> "original:80");
+
+        assertThat(call().status()).isEqualTo(503);
+
+        assertThat(receiver.peers().senders().warnings()).isEmpty();
+    }
+
     @Test
     void withoutDnsAnAddressIsKeptUntilAnotherClusterRespondsThere() throws Exception {
         sender.memberOf(() -> "a");
@@ -109,8 +145,12 @@ class PeerRulesTest {
     }
 
     private HttpAnswer call() throws Exception {
+        return call("/internal/call");
+    }
+
+    private HttpAnswer call(String path) throws Exception {
         RequestOptions request =
-                new RequestOptions().setHost(HOST).setPort(port).setURI("/internal/call");
+                new RequestOptions().setHost(HOST).setPort(port).setURI(path);
         return await(sender.open(client, request, opened -> HttpAnswer.of(opened, Buffer.buffer())));
     }
 

@@ -90,6 +90,12 @@ class TwinTest {
             copyTree(older.dataDir(), copy);
             newer.start();
             cluster.awaitReady(newer);
+            // A store with an older map would refuse the newer process, and admit the older one.
+            String moved = ":" + newer.ports().http();
+            cluster.await("the other stores to know the new address", () -> cluster.runningStores().stream()
+                    .allMatch(store -> cluster.view(store).stream()
+                            .flatMap(view -> view.stores().stream())
+                            .anyMatch(known -> known.httpAddress().endsWith(moved))));
             coordinator.kill();
             older.thaw();
             probes.untilWritable(others, System.nanoTime(), LocalCluster.WAIT_MAX);

@@ -50,7 +50,8 @@ public final class ClusterJson {
                 json.path("auth").asBoolean(),
                 timeline(json.path("timeline")),
                 summary(json.path("summary")),
-                archive(json.path("archive")));
+                archive(json.path("archive")),
+                texts(json.path("warnings")));
     }
 
     private static ArchiveStatus archive(JsonValue json) {

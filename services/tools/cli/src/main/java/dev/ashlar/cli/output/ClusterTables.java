@@ -70,6 +70,11 @@ public final class ClusterTables {
             out.println("problems:");
             list(view.problems()).forEach(problem -> out.println("  - " + ValuePreview.printable(problem)));
         }
+        if (!view.warnings().isEmpty()) {
+            out.println();
+            out.println("warnings:");
+            view.warnings().forEach(warning -> out.println("  - " + ValuePreview.printable(warning)));
+        }
     }
 
     static String source(ClusterView view) {

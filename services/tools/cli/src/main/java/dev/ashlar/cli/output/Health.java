@@ -43,6 +43,7 @@ public final class Health {
                 view.auth(),
                 view.timeline(),
                 view.summary(),
-                view.archive());
+                view.archive(),
+                view.warnings());
     }
 }
