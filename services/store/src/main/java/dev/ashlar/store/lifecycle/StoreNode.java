@@ -89,6 +89,8 @@ public class StoreNode {
     private volatile int exitCode;
     private volatile DataDirectory directory;
     private volatile RunMarker marker;
+    private volatile long measuredDataBytes;
+    private volatile long measuredFreeBytes;
     private boolean stopped;
     private Watchdog watchdog;
 
@@ -155,6 +157,7 @@ public class StoreNode {
                     config.startAloneAfterMs(),
                     this::openReplicas,
                     this::exit,
+                    this::measureDisk,
                     this::stats,
                     this::raiseFormat);
         } catch (IOException unreadable) {
@@ -311,9 +314,14 @@ public class StoreNode {
         Quarkus.asyncExit(EXIT_STOPPED);
     }
 
+    private void measureDisk() {
+        replicas.checkDiskSpace();
+        measuredFreeBytes = diskFreeBytes();
+        measuredDataBytes = dataBytes();
+    }
+
     private StoreStats stats() {
         List<String> alarms = new ArrayList<>();
-        replicas.checkDiskSpace();
         if (replicas.diskFull()) {
             alarms.add(Alarms.DISK_FULL);
         }
@@ -329,8 +337,8 @@ public class StoreNode {
         return new StoreStats(
                 draining ? StoreState.DRAINING : StoreState.UP,
                 List.copyOf(alarms),
-                dataBytes(),
-                diskFreeBytes(),
+                measuredDataBytes,
+                measuredFreeBytes,
                 readiness.readiness(),
                 load.now(),
                 ownStop.rollout(),

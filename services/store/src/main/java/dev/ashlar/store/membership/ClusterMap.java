@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +9,7 @@ import jakarta.inject.Singleton;
 
 import org.jboss.logging.Logger;
 
+import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.HeartbeatResponse;
 import dev.ashlar.common.cluster.RegisterResponse;
@@ -33,7 +33,11 @@ public class ClusterMap {
      * @param addresses by node id
      * @param newest by name: the store that registered last, since a lost disk keeps its name and its former address
      */
-    private record View(MapState state, Map<String, Addresses> addresses, Map<String, StoreInfo> newest, Map<Integer, ShardInfo> shards) {}
+    private record View(
+            MapState state,
+            Map<String, Addresses> addresses,
+            Map<String, StoreInfo> newest,
+            Map<Integer, ShardInfo> shards) {}
 
     private volatile View view = view(MapState.EMPTY);
     private volatile List<CoordinatorInfo> coordinators = List.of();
@@ -43,13 +47,16 @@ public class ClusterMap {
     private volatile int finalizedFormat;
     private volatile Runnable onUpdate = () -> {};
     private MapFile file;
-    /** Whether the file is older than the map in memory, because the disk was full. */
-    private boolean unwritten;
+    /** Fingerprint of the state in the file. */
+    private String written = "";
+
+    private boolean writeFailed;
 
     /** Loads the state that the store knew before it stopped. Called once, at the start. */
-    void load(MapFile mapFile) throws IOException {
+    synchronized void load(MapFile mapFile) throws IOException {
         this.file = mapFile;
         this.view = view(mapFile.read());
+        this.written = view.state().fingerprint();
     }
 
     public MapState state() {
@@ -134,12 +141,14 @@ public class ClusterMap {
     /** Records the cluster id and the number of shards. The caller has checked them against {@link #state()}. */
     void registered(RegisterResponse response) throws IOException {
         MapState old = view.state();
-        replace(new MapState(response.clusterId(), response.shards(), old.epoch(), old.map(), old.stores(), old.coordinators()));
+        view = view(new MapState(
+                response.clusterId(), response.shards(), old.epoch(), old.map(), old.stores(), old.coordinators()));
+        write();
     }
 
     /**
-     * Takes the shard map and the addresses from a heartbeat's response, unless the map is older than the known one. A
-     * full disk is no failure (S9): the map serves from memory, and every further heartbeat tries again to write it.
+     * Takes the shard map and the addresses from a heartbeat's response, unless the map is older than the known one.
+     * Does not touch the disk: see {@link #save}.
      */
     void update(HeartbeatResponse response) {
         // A coordinator of an earlier version does not say, and what another said may be outdated.
@@ -158,14 +167,7 @@ public class ClusterMap {
                 newMap ? response.shards() : old.map(),
                 stores,
                 addressesOf(coordinators, old.coordinators()));
-        try {
-            replace(state);
-        } catch (IOException full) {
-            if (!unwritten) {
-                LOG.warnf("cannot write the shard map to the disk, will retry: %s", full.getMessage());
-            }
-            unwritten = true;
-        }
+        view = view(state);
         finalizedFormat = response.format();
         confirmed = true;
         onUpdate.run();
@@ -185,12 +187,28 @@ public class ClusterMap {
         onUpdate = task;
     }
 
-    private void replace(MapState state) throws IOException {
-        String before = view.state().fingerprint();
-        view = view(state);
-        if (unwritten || !before.equals(state.fingerprint())) {
+    /**
+     * Writes the map to the disk if it has changed. A full disk is no failure (S9): the map serves from memory, and the next
+     * call tries again.
+     */
+    synchronized void save() {
+        try {
+            write();
+            writeFailed = false;
+        } catch (IOException full) {
+            if (!writeFailed) {
+                LOG.warnf("cannot write the shard map to the disk, will retry: %s", full.getMessage());
+            }
+            writeFailed = true;
+        }
+    }
+
+    private synchronized void write() throws IOException {
+        MapState state = view.state();
+        String fingerprint = state.fingerprint();
+        if (!fingerprint.equals(written)) {
             file.write(state);
-            unwritten = false;
+            written = fingerprint;
         }
     }
 

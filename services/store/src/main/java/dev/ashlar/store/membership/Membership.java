@@ -1,6 +1,5 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import org.jboss.logging.Logger;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.peer.Discovery;
+import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.cluster.AdminAnswer;
 import dev.ashlar.common.cluster.GateAnswer;
 import dev.ashlar.common.cluster.RegisterRequest;
@@ -56,7 +56,8 @@ public class Membership {
     }
 
     /**
-     * Reads the last known shard map and starts the agent. The callbacks run on the agent's thread.
+     * Reads the last known shard map and starts the agent. The callbacks run on the agent's thread, except for
+     * {@code measureDisk} and {@code format}, which may wait for the disk.
      *
      * @param aloneAfterMs how long the agent looks for a coordinator before it starts with the state on the disk; 0
      *     means forever
@@ -69,6 +70,7 @@ public class Membership {
             long aloneAfterMs,
             OnRegistered onRegistered,
             Consumer<String> stop,
+            Runnable measureDisk,
             Supplier<StoreStats> stats,
             IntConsumer format)
             throws IOException {
@@ -97,6 +99,11 @@ public class Membership {
                     @Override
                     public void stop(String message) {
                         stop.accept(message);
+                    }
+
+                    @Override
+                    public void measureDisk() {
+                        measureDisk.run();
                     }
 
                     @Override

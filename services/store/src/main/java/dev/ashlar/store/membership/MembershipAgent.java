@@ -1,5 +1,6 @@
 package dev.ashlar.store.membership;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ import dev.ashlar.store.replica.Replicas;
  *   <li>When the coordinators know that this disk is an older copy, its replicas do not run again:
  *       {@link OutdatedReplicas}.
  *   <li>Each heartbeat reports every replica, and its response brings the map and orders.
+ *   <li>No heartbeat waits for a disk that hangs: {@link DiskTask}.
  *   <li>The response {@code fenced} means that a newer process has this name. The agent then tells its owner, which ends
  *       this process (S5).
  *   <li>While no coordinator responds, the store goes on serving and the agent keeps trying.
@@ -55,10 +57,13 @@ final class MembershipAgent implements AutoCloseable {
 
     private static final long LAST_REPORT_MS = 1_000;
 
+    /** Longest wait for the disk before a heartbeat, and after its response. Both together cause no gap in the series. */
+    private static final Duration DISK_PATIENCE = Duration.ofMillis(250);
+
     private static final String REGISTER = "/internal/v1/stores/register";
     private static final String HEARTBEAT = "/internal/v1/stores/heartbeat";
 
-    /** Process that the agent belongs to. All calls come on the agent's thread. */
+    /** Process that the agent belongs to. Calls come on the agent's thread, unless they say otherwise. */
     interface Owner {
         /** Opens the replicas, once the store is registered or goes on with the state of its last run. Called once. */
         void registered(RegisterResponse response) throws IOException;
@@ -66,10 +71,16 @@ final class MembershipAgent implements AutoCloseable {
         /** Ends this process, which may not go on; the message says why. */
         void stop(String message);
 
-        /** State of the store for the next heartbeat, besides its replicas. */
+        /** Measures the disk for {@link #stats}. Runs on another thread, and may block. */
+        void measureDisk();
+
+        /** State of the store for the next heartbeat, besides its replicas. Must not touch the disk. */
         StoreStats stats();
 
-        /** Receives the data format at which the cluster is finalized; 0 when the coordinator does not report one. */
+        /**
+         * Receives the data format at which the cluster is finalized; 0 when the coordinator does not report one. Runs on
+         * another thread, and may block.
+         */
         void format(int finalized);
     }
 
@@ -85,6 +96,8 @@ final class MembershipAgent implements AutoCloseable {
     private final Owner owner;
     private final Thread thread;
     private final PendingEvents notices = new PendingEvents();
+    private final DiskTask measuring = new DiskTask("membership-measure", DISK_PATIENCE);
+    private final DiskTask saving = new DiskTask("membership-save", DISK_PATIENCE);
     /** A permit ends the pause before the next heartbeat. */
     private final Semaphore beatNow = new Semaphore(0);
 
@@ -149,6 +162,8 @@ final class MembershipAgent implements AutoCloseable {
         closed = true;
         thread.interrupt();
         orders.close();
+        measuring.close();
+        saving.close();
     }
 
     private void run() {
@@ -341,6 +356,7 @@ final class MembershipAgent implements AutoCloseable {
     private boolean sendHeartbeat(long incarnation)
             throws CoordinatorClient.UnreachableException, InterruptedException, IOException {
         List<OrderResult> results = orders.results();
+        measuring.run(owner::measureDisk);
         StoreStats stats = owner.stats();
         List<StoreEvent> reported = notices.next();
         HeartbeatRequest request = new HeartbeatRequest(
@@ -383,7 +399,10 @@ final class MembershipAgent implements AutoCloseable {
         notices.sent(reported);
         view = response.view();
         orders.take(response.orders());
-        owner.format(response.format());
+        saving.run(() -> {
+            map.save();
+            owner.format(response.format());
+        });
         return stats.readiness() == Readiness.STARTING;
     }
 }

@@ -1,18 +1,18 @@
 package dev.ashlar.store.membership;
 
-import dev.ashlar.common.disk.DataDirectory;
-import dev.ashlar.common.cluster.StoreInfo;
-import dev.ashlar.common.cluster.CoordinatorInfo;
-import dev.ashlar.access.peer.Senders.Kind;
-import org.junit.jupiter.api.io.TempDir;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+import dev.ashlar.access.peer.Senders.Kind;
+import dev.ashlar.common.cluster.CoordinatorInfo;
 import dev.ashlar.common.cluster.HeartbeatResponse;
+import dev.ashlar.common.cluster.StoreInfo;
+import dev.ashlar.common.disk.DataDirectory;
 import dev.ashlar.common.error.ApiException;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -70,12 +70,29 @@ class ClusterMapTest {
 
     private static StoreInfo store(String host, long incarnation) {
         return new StoreInfo(
-                "store-0", "%016x".formatted(incarnation), "", "up", incarnation, host + ":80", host + ":90", "", 0, 0, 0, 0,
-                List.of(), null, "", "", 0, 0);
+                "store-0",
+                "%016x".formatted(incarnation),
+                "",
+                "up",
+                incarnation,
+                host + ":80",
+                host + ":90",
+                "",
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                null,
+                "",
+                "",
+                0,
+                0);
     }
 
     private void heartbeat(List<StoreInfo> stores, List<CoordinatorInfo> coordinators) {
         map.update(new HeartbeatResponse(false, 0, List.of(), stores, List.of(), 4, 0, coordinators, null, null));
+        map.save();
     }
 
     private void heartbeat(int format) {

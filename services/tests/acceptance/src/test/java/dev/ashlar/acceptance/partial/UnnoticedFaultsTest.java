@@ -1,6 +1,7 @@
 package dev.ashlar.acceptance.partial;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 
 import org.junit.jupiter.api.Tag;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import dev.ashlar.acceptance.cluster.LocalCluster;
 import dev.ashlar.acceptance.cluster.ServerProcess;
+import dev.ashlar.common.cluster.ClusterView;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -38,6 +40,30 @@ class UnnoticedFaultsTest {
             assertStopIsHeld(cluster, followers.getLast(), "has a full disk");
             cluster.disk(followers.getFirst()).makeRoom();
             local.await("the stop", () -> !followers.getLast().isAlive());
+        }
+    }
+
+    /** Regression: the write of the next map stopped the heartbeats, and the status said only that the store was down. */
+    @Test
+    void aStoreWhoseDiskHangsKeepsSendingHeartbeats() throws Exception {
+        try (FaultyCluster cluster = new FaultyCluster("hanging-heartbeats")) {
+            LocalCluster local = cluster.local();
+            cluster.awaitHealthy();
+            ServerProcess sick = local.stores().getFirst();
+            cluster.delaySyncs(sick, Duration.ofDays(1));
+
+            for (String order : List.of("drain", "undrain")) {
+                FaultyCluster.api(local.coordinators().getFirst()).post("/v1/stores/store-2/" + order, "");
+                long epoch = cluster.status().orElseThrow().mapEpoch();
+                local.await(
+                        "the map after " + order,
+                        () -> local.view(sick).orElseThrow().mapEpoch() >= epoch);
+            }
+
+            local.await("the cause in the status", () -> cluster.status().stream()
+                    .map(ClusterView::problems)
+                    .anyMatch(problems ->
+                            problems.contains("store-0: disk_slow") && !problems.contains("store-0 is down")));
         }
     }
 
