@@ -39,6 +39,14 @@ spec:
           annotations:
             summary: 'A store or coordinator does not count towards its quorum; ashlar status names it and the reason'
             runbook: docs/operations/runbook.md#what-the-alerts-mean
+        - alert: AshlarQuorumAtRisk
+          # pods share a node for a while when another one is drained
+          expr: 'max by (namespace, process, domain) (ashlar_quorum_at_risk) > 0'
+          for: 30m
+          labels: {severity: warning}
+          annotations:
+            summary: 'The loss of one {{ $labels.domain }} would cost a quorum; move the pod {{ $labels.process }} to another'
+            runbook: docs/operations/runbook.md#what-the-alerts-mean
         - alert: AshlarCoordinatorsWithoutLeader
           expr: 'max by (namespace) (ashlar_coordinator_leads) < 1'
           for: 1m

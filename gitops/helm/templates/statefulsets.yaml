@@ -55,8 +55,8 @@
 
 {{- /* Kubernetes expands $(NAME) only of variables that stand before, so these come first. */}}
 {{- $first := dict }}
-{{- range $variable, $field := dict "ASHLAR_NAME" "name" "ASHLAR_NAMESPACE" "namespace" "ASHLAR_ZONE" "labels['topology.kubernetes.io/zone']" }}
-{{- $_ := set $first $variable (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" (print "metadata." $field)))) }}
+{{- range $variable, $field := dict "ASHLAR_NAME" "metadata.name" "ASHLAR_NAMESPACE" "metadata.namespace" "ASHLAR_NODE" "spec.nodeName" "ASHLAR_ZONE" "metadata.labels['topology.kubernetes.io/zone']" }}
+{{- $_ := set $first $variable (dict "valueFrom" (dict "fieldRef" (dict "fieldPath" $field))) }}
 {{- end }}
 {{- range $variable, $value := $values.env }}
 {{- if not (kindIs "invalid" $value) }}{{ $_ := set (ternary $first $env (hasKey $first $variable)) $variable $value }}{{ end }}

@@ -30,6 +30,10 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: ASHLAR_NODE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: ASHLAR_ZONE
               valueFrom:
                 fieldRef:

@@ -18,6 +18,7 @@ final class ConfigCheck {
         problems.text("ASHLAR_DATA_DIR", config.dataDir());
         config.corsOrigins().ifPresent(problems::origins);
         problems.advertiseHost(config.advertiseHost());
+        config.node().ifPresent(problems::node);
         problems.text("ASHLAR_PEER_HOST", config.peerHost());
         problems.elections(config.heartbeatMs(), config.electionMs());
         problems.range("ASHLAR_PEER_PORT", config.peerPort(), 0, 65_535);

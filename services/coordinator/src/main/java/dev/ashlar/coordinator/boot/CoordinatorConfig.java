@@ -42,6 +42,12 @@ public interface CoordinatorConfig {
     @WithDefault("8090")
     int peerPort();
 
+    /** Node, or machine, that runs this process. The status warns when the loss of one would cost a quorum. */
+    Optional<String> node();
+
+    /** Zone, or other failure domain, of this process; empty when there is none. */
+    Optional<String> zone();
+
     /** Number of coordinators that form the group. */
     @WithDefault("3")
     int expect();

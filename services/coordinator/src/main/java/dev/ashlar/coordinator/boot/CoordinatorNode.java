@@ -1,11 +1,12 @@
 package dev.ashlar.coordinator.boot;
 
-import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +26,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.peer.Discovery;
 import dev.ashlar.access.peer.PeerRules;
+import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.BootstrapStatus;
@@ -47,8 +49,10 @@ import dev.ashlar.coordinator.state.Intent;
 import dev.ashlar.coordinator.state.Presence;
 import dev.ashlar.coordinator.state.StoreRecord;
 import dev.ashlar.coordinator.view.CoordinatorPhases.Heard;
+import dev.ashlar.coordinator.view.QuorumRisk;
 import dev.ashlar.node.config.ReportedVersion;
 import dev.ashlar.node.stop.RunMarker;
+import dev.ashlar.raft.Member;
 import dev.ashlar.raft.state.StateDamagedException;
 
 /**
@@ -146,7 +150,9 @@ public class CoordinatorNode {
                 .memberOf(() -> content.formation().map(Formation::clusterId).orElse(""));
         marker = new RunMarker(directory.path(), version);
         peers = new Peers(vertx, new Discovery(vertx, config.coordinators(), config.expect()), json, access);
-        access.peers().senders().identify(Senders.Kind.COORDINATOR, config.name(), httpAddress(), peers::advertisedAddress);
+        access.peers()
+                .senders()
+                .identify(Senders.Kind.COORDINATOR, config.name(), httpAddress(), peers::advertisedAddress);
         LOG.infof("coordinator %s, data in %s", self(), directory.path());
         var unused = loop.scheduleWithFixedDelay(this::runOnce, 0, TICK_MS, TimeUnit.MILLISECONDS);
     }
@@ -254,12 +260,33 @@ public class CoordinatorNode {
                 stop == null ? "" : String.join("; ", stop.reasons()),
                 marker.crash(),
                 runs == null ? List.of() : runs.group().alarms(),
-                access.peers().senders().warnings());
+                access.peers().senders().warnings(),
+                config.node().orElse(""),
+                config.zone().orElse(""));
     }
 
     /** What a member last reported of its process; empty when it has never responded. */
     public Optional<Heard> heard(String nodeId) {
         return nodeId.equals(self().toString()) ? Optional.of(new Heard(report(), 0, false)) : peers.heard(nodeId);
+    }
+
+    /** The nodes and zones whose loss would cost a quorum; none unless this coordinator leads. */
+    public List<QuorumRisk> quorumRisks() {
+        return running()
+                .flatMap(runs -> runs.control()
+                        .observed()
+                        .map(observed -> QuorumRisk.of(runs.group().state(), observed, reportsOfVoters(runs.group()))))
+                .orElse(List.of());
+    }
+
+    private Map<String, ProcessReport> reportsOfVoters(ClusterGroup group) {
+        Map<String, ProcessReport> reports = new TreeMap<>();
+        for (Member voter : group.status().voters()) {
+            reports.put(
+                    StoreId.parse(voter.nodeId()).name(),
+                    heard(voter.nodeId()).map(Heard::report).orElse(ProcessReport.UNKNOWN));
+        }
+        return reports;
     }
 
     /** {@code host:port} of a coordinator's API; empty when the address is not known. */
@@ -422,7 +449,9 @@ public class CoordinatorNode {
         long nowMs = System.nanoTime() / 1_000_000;
         // The leader shows the phases of the others, so it asks as often as stores send heartbeats. A refused
         // peer may have moved.
-        boolean urgent = running.group().leads() || !silentMembers().isEmpty() || !access.peers().senders().warnings().isEmpty();
+        boolean urgent = running.group().leads()
+                || !silentMembers().isEmpty()
+                || !access.peers().senders().warnings().isEmpty();
         if (askedMs == 0 || nowMs - askedMs >= (urgent ? ASK_URGENTLY_EVERY_MS : ASK_EVERY_MS)) {
             var unused = peers.ask().onSuccess(answers -> lastAnswers = answers);
             storeAddresses().forEach(access.peers()::prefetch);

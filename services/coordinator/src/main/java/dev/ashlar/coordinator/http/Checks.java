@@ -74,7 +74,10 @@ final class Checks {
                 beat.firstNotice(),
                 beat.rollout() == null ? null : valid(beat.rollout()),
                 beat.archive(),
-                list("warnings", beat.warnings(), Limits.WARNINGS_MAX).stream().map(Checks::shortened).toList());
+                list("warnings", beat.warnings(), Limits.WARNINGS_MAX).stream()
+                        .map(Checks::shortened)
+                        .toList(),
+                text("node", beat.node()));
     }
 
     private static RolloutTarget valid(RolloutTarget target) {

@@ -1,15 +1,14 @@
 package dev.ashlar.coordinator.http;
 
-import dev.ashlar.coordinator.membership.StoreSeen;
-import dev.ashlar.common.Limits;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
@@ -23,12 +22,14 @@ import dev.ashlar.common.cluster.StoreInfo;
 import dev.ashlar.common.cluster.Timeline;
 import dev.ashlar.coordinator.boot.CoordinatorNode;
 import dev.ashlar.coordinator.boot.GroupHealth;
+import dev.ashlar.coordinator.membership.StoreSeen;
 import dev.ashlar.coordinator.rollout.RolloutLoop;
 import dev.ashlar.coordinator.state.ClusterState;
 import dev.ashlar.coordinator.view.ClusterViews;
 import dev.ashlar.coordinator.view.CoordinatorPhases;
 import dev.ashlar.coordinator.view.Health;
 import dev.ashlar.coordinator.view.PhaseAndReason;
+import dev.ashlar.coordinator.view.QuorumRisk;
 import dev.ashlar.coordinator.view.StorePhases;
 import dev.ashlar.coordinator.view.Summaries;
 
@@ -80,7 +81,8 @@ public class ClusterAnswer {
                         ? Summaries.of(state, stores, coordinators, health, phases, rollout)
                         : ClusterSummary.NONE,
                 ClusterViews.archive(phases.observed(), phases.nowMs()).orElse(ArchiveStatus.NONE),
-                refusedPeers(phases));
+                Stream.concat(node.quorumRisks().stream().map(QuorumRisk::warning), refusedPeers(phases).stream())
+                        .toList());
     }
 
     /** The peers that running stores and coordinators refuse. Several of them report the same line. */

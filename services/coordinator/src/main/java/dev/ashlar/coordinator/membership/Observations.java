@@ -103,7 +103,8 @@ public final class Observations {
                         beat.load(),
                         beat.rollout(),
                         beat.archive(),
-                        beat.warnings()));
+                        beat.warnings(),
+                        beat.node()));
         replicas.values().forEach(report -> {
             recordLeader(state, report, nowMs);
             recordMembers(report);

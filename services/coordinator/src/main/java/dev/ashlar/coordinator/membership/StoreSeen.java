@@ -29,6 +29,7 @@ import dev.ashlar.coordinator.state.ClusterCommand;
  * @param rollout null when the store does not know its StatefulSet
  * @param archive null when the store expects no archiver
  * @param warnings the store's lines for the status
+ * @param node empty when the store reports none
  */
 public record StoreSeen(
         long incarnation,
@@ -46,7 +47,8 @@ public record StoreSeen(
         StoreLoad load,
         RolloutTarget rollout,
         ArchiveStatus archive,
-        List<String> warnings) {
+        List<String> warnings,
+        String node) {
     /** Since before the first heartbeat that this coordinator received. */
     public static final long ALWAYS = Long.MIN_VALUE;
 
@@ -63,12 +65,39 @@ public record StoreSeen(
 
     /** The heartbeat of a release before 0.6.0. */
     public StoreSeen(
-            long incarnation, long lastMs, long sinceMs, StoreState state, Map<Integer, ReplicaReport> replicas,
-            List<ClusterCommand.ReplicaRef> orphans, List<String> alarms, long dataBytes, long diskFreeBytes,
-            Readiness readiness, long readySinceMs, Map<String, Long> troubleMs, StoreLoad load, RolloutTarget rollout,
+            long incarnation,
+            long lastMs,
+            long sinceMs,
+            StoreState state,
+            Map<Integer, ReplicaReport> replicas,
+            List<ClusterCommand.ReplicaRef> orphans,
+            List<String> alarms,
+            long dataBytes,
+            long diskFreeBytes,
+            Readiness readiness,
+            long readySinceMs,
+            Map<String, Long> troubleMs,
+            StoreLoad load,
+            RolloutTarget rollout,
             ArchiveStatus archive) {
-        this(incarnation, lastMs, sinceMs, state, replicas, orphans, alarms, dataBytes, diskFreeBytes, readiness,
-                readySinceMs, troubleMs, load, rollout, archive, List.of());
+        this(
+                incarnation,
+                lastMs,
+                sinceMs,
+                state,
+                replicas,
+                orphans,
+                alarms,
+                dataBytes,
+                diskFreeBytes,
+                readiness,
+                readySinceMs,
+                troubleMs,
+                load,
+                rollout,
+                archive,
+                List.of(),
+                "");
     }
 
     /**

@@ -493,6 +493,16 @@ class CoordinatorAloneTest {
         }
 
         @Override
+        public Optional<String> node() {
+            return Optional.empty();
+        }
+
+        @Override
+        public Optional<String> zone() {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<String> tlsDir() {
             return Optional.empty();
         }

@@ -75,7 +75,10 @@ public interface StoreConfig {
     @WithDefault("600000")
     long etcdProgressMs();
 
-    /** Failure domain of this store; empty when there is none. */
+    /** Node, or machine, that runs this process. The status warns when the loss of one would cost a quorum. */
+    Optional<String> node();
+
+    /** Zone, or other failure domain, of this process; empty when there is none. */
     Optional<String> zone();
 
     /**

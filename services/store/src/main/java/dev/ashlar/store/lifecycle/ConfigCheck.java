@@ -22,6 +22,7 @@ final class ConfigCheck {
         problems.text("ASHLAR_DATA_DIR", config.dataDir());
         config.corsOrigins().ifPresent(problems::origins);
         problems.advertiseHost(config.advertiseHost());
+        config.node().ifPresent(problems::node);
         config.etcdDefaultHosts().ifPresent(hosts -> problems.hostNames("ASHLAR_ETCD_DEFAULT_HOSTS", hosts));
         problems.text("ASHLAR_PEER_HOST", config.peerHost());
         problems.elections(config.heartbeatMs(), config.electionMs());

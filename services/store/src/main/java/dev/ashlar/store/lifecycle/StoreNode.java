@@ -1,6 +1,5 @@
 package dev.ashlar.store.lifecycle;
 
-import dev.ashlar.access.peer.Senders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import org.jboss.logging.Logger;
 import dev.ashlar.access.Access;
 import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.peer.PeerRules;
+import dev.ashlar.access.peer.Senders;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.cluster.Alarms;
 import dev.ashlar.common.cluster.EventKinds;
@@ -278,7 +278,7 @@ public class StoreNode {
                                 .map(certificates -> new PeerSecurity(certificates::client, certificates::server))
                                 .orElse(PeerSecurity.NONE)
                                 .withProof(access::peerProof, proof -> access.acceptsPeer(proof, replicas.format()))
-.withSender(senders::own, senders::admits),
+                                .withSender(senders::own, senders::admits),
                         config.logReserve(),
                         config.fastFailover()),
                 response.logPosition(),
@@ -342,7 +342,8 @@ public class StoreNode {
                 readiness.readiness(),
                 load.now(),
                 ownStop.rollout(),
-                archive.status());
+                archive.status(),
+                config.node().orElse(""));
     }
 
     /** Size of the files in the data directory, measured within the last minute. */

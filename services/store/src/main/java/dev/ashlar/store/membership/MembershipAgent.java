@@ -1,7 +1,7 @@
 package dev.ashlar.store.membership;
 
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -380,7 +380,8 @@ final class MembershipAgent implements AutoCloseable {
                 notices.firstNumber(),
                 stats.rollout().orElse(null),
                 stats.archive().orElse(null),
-                peers.senders().warnings());
+                peers.senders().warnings(),
+                stats.node());
         HeartbeatResponse response = coordinators.post(HEARTBEAT, request, HeartbeatResponse.class);
         if (response.fenced()) {
             registration = new Registration(true, false, true, incarnation, coordinators.last(), "");

@@ -14,6 +14,7 @@ import dev.ashlar.common.cluster.StoreState;
  *
  * @param state {@code UP} or {@code DRAINING}
  * @param alarms fixed names such as {@code disk_full}
+ * @param node the machine that runs the store; empty when it is unknown
  */
 public record StoreStats(
         StoreState state,
@@ -23,4 +24,5 @@ public record StoreStats(
         Readiness readiness,
         StoreLoad load,
         Optional<RolloutTarget> rollout,
-        Optional<ArchiveStatus> archive) {}
+        Optional<ArchiveStatus> archive,
+        String node) {}

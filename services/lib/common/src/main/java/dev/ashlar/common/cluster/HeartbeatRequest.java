@@ -12,6 +12,7 @@ import java.util.List;
  * @param rollout null outside Kubernetes, and from an older version
  * @param archive null when the store expects no archiver, and from an older version
  * @param warnings lines for {@link ClusterView#warnings}; null from an older version
+ * @param node the machine that runs the store; empty when it is unknown, and null from an older version
  */
 public record HeartbeatRequest(
         String name,
@@ -32,14 +33,48 @@ public record HeartbeatRequest(
         long firstNotice,
         RolloutTarget rollout,
         ArchiveStatus archive,
-        List<String> warnings) {
+        List<String> warnings,
+        String node) {
     /** A heartbeat as releases before 0.6.0 send it. */
     public HeartbeatRequest(
-            String name, String diskId, long incarnation, String state, List<ReplicaReport> replicas,
-            List<OrderResult> results, List<String> alarms, long dataBytes, long diskFreeBytes, String readiness,
-            List<StoreEvent> notices, List<ReplicaCheck> checks, long view, long logPosition, StoreLoad load,
-            long firstNotice, RolloutTarget rollout, ArchiveStatus archive) {
-        this(name, diskId, incarnation, state, replicas, results, alarms, dataBytes, diskFreeBytes, readiness, notices,
-                checks, view, logPosition, load, firstNotice, rollout, archive, List.of());
+            String name,
+            String diskId,
+            long incarnation,
+            String state,
+            List<ReplicaReport> replicas,
+            List<OrderResult> results,
+            List<String> alarms,
+            long dataBytes,
+            long diskFreeBytes,
+            String readiness,
+            List<StoreEvent> notices,
+            List<ReplicaCheck> checks,
+            long view,
+            long logPosition,
+            StoreLoad load,
+            long firstNotice,
+            RolloutTarget rollout,
+            ArchiveStatus archive) {
+        this(
+                name,
+                diskId,
+                incarnation,
+                state,
+                replicas,
+                results,
+                alarms,
+                dataBytes,
+                diskFreeBytes,
+                readiness,
+                notices,
+                checks,
+                view,
+                logPosition,
+                load,
+                firstNotice,
+                rollout,
+                archive,
+                List.of(),
+                "");
     }
 }

@@ -9,9 +9,18 @@ import java.util.List;
  * @param crash how the previous process on its disk ended; empty after a planned stop
  * @param alarms see {@link Alarms}
  * @param warnings lines for {@link ClusterView#warnings}
+ * @param node the machine that runs the process; empty when it is unknown, as is {@code zone}
  */
 public record ProcessReport(
-        String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms, List<String> warnings) {
+        String version,
+        long incarnation,
+        String phase,
+        String phaseReason,
+        String crash,
+        List<String> alarms,
+        List<String> warnings,
+        String node,
+        String zone) {
     /** Of an older version, which reports only that it runs. */
     public static final ProcessReport UNKNOWN = new ProcessReport("", 0, Phase.SERVING.word(), "", "", List.of());
 
@@ -21,11 +30,13 @@ public record ProcessReport(
         crash = crash == null ? "" : crash;
         alarms = alarms == null ? List.of() : List.copyOf(alarms);
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
+        node = node == null ? "" : node;
+        zone = zone == null ? "" : zone;
     }
 
     /** A report as releases before 0.6.0 send it. */
     public ProcessReport(
             String version, long incarnation, String phase, String phaseReason, String crash, List<String> alarms) {
-        this(version, incarnation, phase, phaseReason, crash, alarms, List.of());
+        this(version, incarnation, phase, phaseReason, crash, alarms, List.of(), "", "");
     }
 }

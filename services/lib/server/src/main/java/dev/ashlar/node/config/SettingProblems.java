@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 import dev.ashlar.access.filter.Origins;
+import dev.ashlar.common.Limits;
 import dev.ashlar.common.StoreId;
 import dev.ashlar.common.disk.StartRefusedException;
 
@@ -66,6 +67,13 @@ public final class SettingProblems {
         text("ASHLAR_ADVERTISE_HOST", host);
         if (host.indexOf('/') >= 0) {
             problems.add("ASHLAR_ADVERTISE_HOST is '" + host + "'; it must be a host, not a URL");
+        }
+    }
+
+    /** Checks {@code ASHLAR_NODE}. The coordinators would refuse every heartbeat with a longer one. */
+    public void node(String node) {
+        if (node.length() > Limits.IDENTITY_CHARS_MAX) {
+            problems.add("ASHLAR_NODE is longer than " + Limits.IDENTITY_CHARS_MAX + " characters");
         }
     }
 

@@ -122,6 +122,8 @@ class AlertsTest {
         "AshlarLeaderChangesOften, ashlar_shard_leader_changes_total,           0+1x6 6x24, 1m,  14m, 0",
         "AshlarVoterUnhealthy,     ashlar_voters_unhealthy,                     1x19,       1m,  11m, 1",
         "AshlarVoterUnhealthy,     ashlar_voters_unhealthy,                     1x7 0x9,    1m,  11m, 0",
+        "AshlarQuorumAtRisk,       ashlar_quorum_at_risk,                       1x40,       1m,  31m, 1",
+        "AshlarQuorumAtRisk,       ashlar_quorum_at_risk,                       1x20 0x20,  1m,  31m, 0",
         "AshlarDiskDegraded,       ashlar_coordinator_disk_degraded,            1x9,        1m,  6m,  1",
         "AshlarDiskDegraded,       ashlar_coordinator_disk_degraded,            1x3 0x6,    1m,  6m,  0",
         "AshlarRolloutHeld,        ashlar_rollout_held,                         1x9,        1m,  3m,  1",

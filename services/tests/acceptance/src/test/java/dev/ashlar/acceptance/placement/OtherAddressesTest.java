@@ -24,7 +24,7 @@ import dev.ashlar.common.cluster.ClusterView;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Processes with known names at other addresses: a copy of the cluster stays out, and a store that moves gets in. */
+/** Processes with known names in other places: a copy of the cluster stays out, and a process that moves gets in. */
 @Tag("faults")
 class OtherAddressesTest {
     private final List<ServerProcess> others = new ArrayList<>();
@@ -45,7 +45,9 @@ class OtherAddressesTest {
         awaitWrite(cluster.stores(), "before");
         Map<String, Map<String, String>> copied = copyDisks();
         ServerProcess copiedCoordinator = copyOfSoleCoordinator(coordinator, copied);
-        copied.values().forEach(settings -> settings.put("ASHLAR_COORDINATORS", copiedCoordinator.ports().url()));
+        copied.values()
+                .forEach(settings -> settings.put(
+                        "ASHLAR_COORDINATORS", copiedCoordinator.ports().url()));
 
         // The copy's map has the original's address of each store that has not registered yet.
         awaitView(copiedCoordinator, "the copy's coordinator to lead", ClusterView::authoritative);
@@ -69,8 +71,12 @@ class OtherAddressesTest {
         others.forEach(ServerProcess::kill);
 
         awaitWrite(cluster.stores(), "after");
-        awaitView(coordinator, "health in spite of warnings", view -> view.health().equals("ok") && !view.warnings().isEmpty());
-        assertThat(api(coordinator).get("/v1/kv?prefix=copy/").findValues("key")).isEmpty();
+        awaitView(
+                coordinator,
+                "health in spite of warnings",
+                view -> view.health().equals("ok") && !view.warnings().isEmpty());
+        assertThat(api(coordinator).get("/v1/kv?prefix=copy/").findValues("key"))
+                .isEmpty();
         assertThat(cluster.stores()).noneMatch(store -> store.logContains("is older than"));
     }
 
@@ -90,9 +96,13 @@ class OtherAddressesTest {
 
         last.kill();
         start(last.with(Map.of("ASHLAR_ADVERTISE_HOST", "localhost")));
-        awaitView(last, "the moved coordinator to follow", view -> view.authoritative()
-                && view.health().equals("ok")
-                && view.coordinators().stream().anyMatch(known -> known.httpAddress().startsWith("localhost:")));
+        awaitView(
+                last,
+                "the moved coordinator to follow",
+                view -> view.authoritative()
+                        && view.health().equals("ok")
+                        && view.coordinators().stream()
+                                .anyMatch(known -> known.httpAddress().startsWith("localhost:")));
         awaitWrite(List.of(last), "relayed");
     }
 
@@ -124,10 +134,38 @@ class OtherAddressesTest {
         coordinator.kill();
         stores.forEach(ServerProcess::kill);
         stores.replaceAll(this::move);
-        cluster.await("the stores to start alone", () -> stores.stream().allMatch(store -> store.logContains("replicas started")));
+        cluster.await("the stores to start alone", () -> stores.stream()
+                .allMatch(store -> store.logContains("replicas started")));
         coordinator.start();
         awaitHealed(stores, "all-alone");
         api(stores.getFirst()).send("GET", "/v1/kv/before", "").is(200);
+    }
+
+    @Test
+    void twoStoresOnOneNodeAreAWarningUntilOneMoves() {
+        cluster = LocalCluster.start(
+                "shared-node",
+                ClusterSize.ONE_COORDINATOR,
+                (name, environment) -> environment.put("ASHLAR_NODE", name.equals("store-2") ? "node-2" : "node-1"));
+        List<ServerProcess> coordinator = cluster.coordinators();
+        ServerProcess store = cluster.stores().get(1);
+        String metric = "ashlar_quorum_at_risk{domain=\"node\",process=\"store-1\"}";
+        List<String> warning = List.of(
+                "quorum_at_risk: the loss of node node-1 would cost the quorum of shard 0. Move store-1 to another node");
+
+        for (ServerProcess process : cluster.processes()) {
+            awaitView(
+                    process,
+                    "the warning",
+                    view -> view.health().equals("ok") && view.warnings().equals(warning));
+        }
+        cluster.await(metric, () -> cluster.metric(coordinator, metric) == 1);
+
+        store.kill();
+        start(store.with(Map.of("ASHLAR_NODE", "node-3")));
+
+        awaitHealed(cluster.stores(), "moved");
+        cluster.await("the end of " + metric, () -> cluster.metric(coordinator, metric) == 0);
     }
 
     private ServerProcess move(ServerProcess store) {
@@ -174,7 +212,10 @@ class OtherAddressesTest {
     private void awaitHealed(List<ServerProcess> stores, String key) {
         awaitWrite(stores, key);
         for (ServerProcess store : stores) {
-            awaitView(store, "health without warnings", view -> view.health().equals("ok") && view.warnings().isEmpty());
+            awaitView(
+                    store,
+                    "health without warnings",
+                    view -> view.health().equals("ok") && view.warnings().isEmpty());
         }
     }
 
@@ -184,7 +225,9 @@ class OtherAddressesTest {
     }
 
     private void awaitView(ServerProcess of, String what, Predicate<ClusterView> condition) {
-        cluster.await(what + " on " + of.name(), () -> cluster.view(of).filter(condition).isPresent());
+        cluster.await(
+                what + " on " + of.name(),
+                () -> cluster.view(of).filter(condition).isPresent());
     }
 
     private void awaitWrite(List<ServerProcess> through, String key) {
@@ -209,7 +252,8 @@ class OtherAddressesTest {
                         ClusterHeader.NAME,
                         cluster.view(store).orElseThrow().clusterId(),
                         ClusterHeader.SENDER,
-                        "coordinator/coordinator-0@127.0.0.1:" + coordinator.ports().http())
+                        "coordinator/coordinator-0@127.0.0.1:"
+                                + coordinator.ports().http())
                 .status();
     }
 
