@@ -171,8 +171,20 @@ public abstract class KeyspaceStateMachine extends RocksStateMachine {
         turn.clear();
         keyspaces.ifPresent(all -> visible.written(all, changed, appliedIndex()));
         keyspaces.ifPresent(all -> freed.written(all, changed));
+        for (int number : changed) {
+            if (isSwept(number)) {
+                RowKeys keys = new RowKeys(number);
+                cache.forget(stateInCache, keys.first(), keys.last());
+            }
+        }
         changed.clear();
         reader().endWrite();
+    }
+
+    /** Whether a keyspace was deleted with all its rows. It stays in the list until then. */
+    private boolean isSwept(int number) {
+        return visible.wasDeleted(number)
+                && visible.list().getKeyspacesList().stream().noneMatch(entry -> entry.getNumber() == number);
     }
 
     /** Rows as the applying thread changes them. */

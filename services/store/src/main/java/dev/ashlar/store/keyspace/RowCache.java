@@ -1,6 +1,7 @@
 package dev.ashlar.store.keyspace;
 
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -51,6 +52,11 @@ public final class RowCache {
         return states.incrementAndGet();
     }
 
+    /** Memory that the cached rows take. */
+    public synchronized long bytes() {
+        return Arrays.stream(keys).filter(Objects::nonNull).count() * WAYS * PLACE_BYTES;
+    }
+
     /** Returns a row of a state, which is empty if it does not exist; null when that is not cached. */
     @SuppressWarnings("NullableOptional") // Three outcomes, on the path of every write.
     synchronized Optional<byte[]> get(int state, byte[] key) {
@@ -91,6 +97,28 @@ public final class RowCache {
         // Most changed rows are not cached. A miss needs no lock: another thread can evict this key, but never add it.
         if (find(tag, key) >= 0) {
             replace(tag, key, row);
+        }
+    }
+
+    /**
+     * Removes a state's rows from {@code low} (inclusive) to {@code high} (exclusive), and frees the sets that are empty then.
+     * No other row moves, since {@link #changed} searches without the lock.
+     */
+    synchronized void forget(int state, byte[] low, byte[] high) {
+        for (int set = 0; set < SETS; set++) {
+            if (keys[set] == null) {
+                continue;
+            }
+            for (int place = set * WAYS; place < (set + 1) * WAYS; place++) {
+                if (tags[place] >>> Integer.SIZE == state
+                        && compare(keys[set], place, low) >= 0
+                        && compare(keys[set], place, high) < 0) {
+                    tags[place] = 0;
+                }
+            }
+            if (taken(set * WAYS) == 0) {
+                keys[set] = null;
+            }
         }
     }
 
@@ -138,10 +166,16 @@ public final class RowCache {
     }
 
     private boolean isKey(int place, byte[] row) {
+        // Without the lock, another thread may have evicted the key and freed its set.
         byte[] set = keys[place / WAYS];
+        return set != null && compare(set, place, row) == 0;
+    }
+
+    /** Compares the key at a place with another. */
+    private static int compare(byte[] set, int place, byte[] row) {
         int at = place % WAYS * PLACE_BYTES;
         int from = at + LENGTHS_BYTES;
-        return Arrays.equals(set, from, from + Byte.toUnsignedInt(set[at]), row, 0, row.length);
+        return Arrays.compareUnsigned(set, from, from + Byte.toUnsignedInt(set[at]), row, 0, row.length);
     }
 
     /** Returns the place for a new key: a free one, or that of the key to evict. */
@@ -151,17 +185,21 @@ public final class RowCache {
         int taken = taken(one);
         int otherTaken = taken(other);
         if (taken < WAYS || otherTaken < WAYS) {
-            return taken <= otherTaken ? one + taken : other + otherTaken;
+            int place = taken <= otherTaken ? one : other;
+            while (tags[place] != 0) {
+                place++;
+            }
+            return place;
         }
         nextEviction = (nextEviction + 1) % (2 * WAYS);
         return nextEviction < WAYS ? one + nextEviction : other + nextEviction - WAYS;
     }
 
-    /** Number of taken places in a set. Places are filled in order and stay taken. */
+    /** Number of taken places in a set. */
     private int taken(int set) {
         int taken = 0;
-        while (taken < WAYS && tags[set + taken] != 0) {
-            taken++;
+        for (int place = set; place < set + WAYS; place++) {
+            taken += tags[place] == 0 ? 0 : 1;
         }
         return taken;
     }

@@ -22,20 +22,24 @@ final class CleaningPace {
 
     /** Whether a cleaning step is proposed now. The revocation of a lease never waits, since its keyspace refuses requests. */
     boolean admits(int number, Optional<Seen> keyspace, long nowNanos) {
+        // An old step delays nothing, and its keyspace may have been deleted.
+        lastSteps.values().removeIf(step -> nowNanos - step.atNanos >= TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS));
         if (keyspace.filter(seen -> seen.isCleaning() && seen.answers()).isEmpty()) {
             lastSteps.remove(number);
             return true;
         }
         long revision = keyspace.get().revision();
         Step last = lastSteps.get(number);
-        if (last != null
-                && last.revision != revision
-                && nowNanos - last.atNanos < TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS)) {
+        if (last != null && last.revision != revision) {
             hasDeferred = true;
             return false;
         }
         lastSteps.put(number, new Step(revision, nowNanos));
         return true;
+    }
+
+    int rememberedSteps() {
+        return lastSteps.size();
     }
 
     /** Whether a step has had to wait since the last call. */

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
@@ -37,6 +39,29 @@ class RowCacheTest {
         return row == null
                 ? "unknown"
                 : row.map(value -> new String(value, StandardCharsets.UTF_8)).orElse("absent");
+    }
+
+    @Test
+    void forgettingARangeKeepsAllOtherRowsAndFreesItsPlaces() {
+        int other = cache.newState();
+        for (int i = 0; i < 8_000; i++) {
+            cache.read(state, bytes("a" + i), row("a"));
+            cache.read(state, bytes("b" + i), row("b"));
+            cache.read(state, bytes("c" + i), row("c"));
+            cache.read(other, bytes("b" + i), row("other"));
+        }
+        IntFunction<String> kept =
+                i -> cached(state, bytes("a" + i)) + cached(state, bytes("c" + i)) + cached(other, bytes("b" + i));
+        List<String> before = IntStream.range(0, 8_000).mapToObj(kept).toList();
+
+        cache.forget(state, bytes("b"), bytes("c"));
+        for (int i = 0; i < 100; i++) {
+            cache.read(state, bytes("d" + i), row("d"));
+        }
+
+        assertThat(IntStream.range(0, 8_000).mapToObj(kept)).isEqualTo(before).contains("acother");
+        assertThat(IntStream.range(0, 8_000).mapToObj(i -> cached(state, bytes("b" + i))))
+                .containsOnly("unknown");
     }
 
     @Test

@@ -19,6 +19,7 @@ import dev.ashlar.etcd.proto.AuthChange;
 import dev.ashlar.etcd.proto.AuthEnableRequest;
 import dev.ashlar.etcd.proto.AuthUserAddRequest;
 import dev.ashlar.etcd.proto.AuthUserGrantRoleRequest;
+import dev.ashlar.etcd.proto.Cleaning;
 import dev.ashlar.etcd.proto.KeyValue;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
 import dev.ashlar.etcd.proto.KeyspaceCreation;
@@ -124,6 +125,22 @@ class KeyspaceStoreTest {
         assertThat(reads).allSatisfy(each -> assertThatThrownBy(each)
                 .isInstanceOfSatisfying(ApiException.class, refused -> assertThat(refused.code())
                         .isEqualTo(code)));
+    }
+
+    @Test
+    void deletedKeyspacesLeaveNoRowsInTheCache() throws IOException {
+        apply(team, put("kept", "v"));
+        long before = kv.cache.bytes();
+
+        for (int i = 0; i < 100; i++) {
+            KeyspaceRef brief = create("brief", 0);
+            apply(brief, put("a", "v"));
+            kv.etcd(etcd(brief).setPut(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("b"))));
+            kv.etcd(etcd(brief).setDeletion(KeyspaceDeletion.newBuilder().setName("brief")));
+            kv.etcd(etcd(brief).setCleaning(Cleaning.getDefaultInstance()));
+        }
+
+        assertThat(kv.cache.bytes()).isPositive().isEqualTo(before);
     }
 
     @Test

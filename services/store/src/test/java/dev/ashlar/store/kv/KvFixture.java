@@ -59,6 +59,7 @@ final class KvFixture implements AutoCloseable {
 
     private final Rules rules;
     final RocksResources resources = new RocksResources(RocksResources.Budget.of(8 << 20, 8 << 20));
+    final RowCache cache = new RowCache();
     final Path root;
     private final long answersMax;
     private final long windowMs;
@@ -90,7 +91,7 @@ final class KvFixture implements AutoCloseable {
         History.Window history = new History.Window(5 * answersMax, HISTORY_BYTES_MAX, windowMs);
         KvStateMachine state = new KvStateMachine(
                 resources,
-                new RowCache(),
+                cache,
                 new Formats1To3(),
                 root.resolve(name),
                 new KvStateMachine.Windows(answersMax, windowMs, history, VERSIONS));

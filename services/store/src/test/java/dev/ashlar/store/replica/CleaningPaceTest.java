@@ -40,6 +40,15 @@ class CleaningPaceTest {
         }
     }
 
+    @Test
+    void aKeyspaceThatTakesNoFurtherStepIsForgotten() {
+        for (int number = 1; number <= 100; number++) {
+            assertThat(pace.admits(number, seen(10, true), 150 * MS * number)).isTrue();
+        }
+
+        assertThat(pace.rememberedSteps()).isOne();
+    }
+
     private static Optional<Seen> seen(long revision, boolean answers) {
         return Optional.of(new Seen(revision, 0, AuthRow.getDefaultInstance(), false, false, false, answers, true));
     }
