@@ -25,6 +25,8 @@ class QueryStringTest {
     @CsvSource({
         "consistancy=stale, consistancy",
         "ttl=1s&ttl=2s, ttl",
+        // A restore recognizes a store that lacks the parameter by its name in quotes.
+        "number=1, parameter 'number' is unknown",
         "ttl=%zz, ttl",
         "%ff=1, query",
     })

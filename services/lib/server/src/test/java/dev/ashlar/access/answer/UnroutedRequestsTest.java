@@ -12,6 +12,7 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,6 +62,13 @@ class UnroutedRequestsTest {
                 .containsIgnoringCase("content-type: application/problem+json")
                 .containsIgnoringCase("cache-control: no-store")
                 .contains("\"code\":\"" + code + "\"");
+    }
+
+    /** Clients of every release tell a missing route from a missing key by this sentence. */
+    @Test
+    void aMissingRouteKeepsItsSentence() throws IOException {
+        assertThat(raw("GET /nowhere HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"))
+                .contains("\"detail\":\"there is nothing at this address");
     }
 
     /** Sends bytes as they are, and reads until the server closes. */
