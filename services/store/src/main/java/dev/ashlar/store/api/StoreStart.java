@@ -49,14 +49,18 @@ public class StoreStart {
      * @param refusal the message for a cluster that is known to have an older format
      */
     public void requireFormat(int format, String refusal) {
-        if (replicas.format() >= format) {
-            return;
+        if (replicas.format() < format) {
+            confirmBelowFormat(format);
+            throw new ApiException(ErrorCode.CONFLICT, refusal);
         }
+    }
+
+    /** Throws a 503 unless the cluster is known to be below a data format. To be called before a final refusal. */
+    public void confirmBelowFormat(int format) {
         if (!hasCaughtUp()) {
             throw starting();
         }
         map.confirmBelowFormat(format);
-        throw new ApiException(ErrorCode.CONFLICT, refusal);
     }
 
     public static ApiException starting() {

@@ -31,6 +31,7 @@ import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.audit.AuditLog;
 import dev.ashlar.store.config.StoreConfig;
 import dev.ashlar.store.config.StoreMemory;
@@ -66,6 +67,7 @@ public class ArchiveRoute {
     private static final int READERS_MAX = 100;
 
     private final ClusterMap map;
+    private final StoreStart start;
     private final Replicas replicas;
     private final Leaders leaders;
     private final Membership membership;
@@ -83,6 +85,7 @@ public class ArchiveRoute {
     ArchiveRoute(
             Vertx vertx,
             ClusterMap map,
+            StoreStart start,
             Replicas replicas,
             Leaders leaders,
             Membership membership,
@@ -91,6 +94,7 @@ public class ArchiveRoute {
             StoreConfig config,
             StoreMemory memory) {
         this.map = map;
+        this.start = start;
         this.replicas = replicas;
         this.leaders = leaders;
         this.membership = membership;
@@ -152,11 +156,7 @@ public class ArchiveRoute {
         if (!named.equals(map.state().clusterId())) {
             throw new ApiException(ErrorCode.CONFLICT, "this store is not a member of that cluster");
         }
-        if (replicas.format() < FORMAT_MIN) {
-            map.confirmBelowFormat(FORMAT_MIN);
-            throw new ApiException(
-                    ErrorCode.CONFLICT, "archiving needs data format " + FORMAT_MIN + ": run `ashlar finalize`");
-        }
+        start.requireFormat(FORMAT_MIN, "archiving needs data format " + FORMAT_MIN + ": run `ashlar finalize`");
     }
 
     private void report(RoutingContext routing, QueryString query) {

@@ -167,8 +167,8 @@ public class ClusterMap {
                 newMap ? response.shards() : old.map(),
                 stores,
                 addressesOf(coordinators, old.coordinators()));
+        finalizedFormat = response.format(); // before the map, which may make the store ready
         view = view(state);
-        finalizedFormat = response.format();
         confirmed = true;
         onUpdate.run();
     }

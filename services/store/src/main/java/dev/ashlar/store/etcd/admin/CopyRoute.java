@@ -28,12 +28,12 @@ import dev.ashlar.etcd.server.FieldCount;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.etcd.adapter.EtcdBackends;
 import dev.ashlar.store.etcd.adapter.EtcdRoute;
 import dev.ashlar.store.etcd.adapter.LeaderCalls;
 import dev.ashlar.store.etcd.adapter.Problems;
 import dev.ashlar.store.kv.row.KeyTableStatus;
-import dev.ashlar.store.membership.ClusterMap;
 import dev.ashlar.store.replica.Replicas;
 
 /**
@@ -51,7 +51,7 @@ class CopyRoute {
     private final EtcdBackends backends;
     private final LeaderCalls leader;
     private final Replicas replicas;
-    private final ClusterMap map;
+    private final StoreStart start;
     private final RouteSupport calls;
     private final KeyspaceAudit audit;
     private final SetupCheck setup;
@@ -62,7 +62,7 @@ class CopyRoute {
             EtcdBackends backends,
             LeaderCalls leader,
             Replicas replicas,
-            ClusterMap map,
+            StoreStart start,
             RouteSupport calls,
             KeyspaceAudit audit,
             SetupCheck setup) {
@@ -70,7 +70,7 @@ class CopyRoute {
         this.backends = backends;
         this.leader = leader;
         this.replicas = replicas;
-        this.map = map;
+        this.start = start;
         this.calls = calls;
         this.audit = audit;
         this.setup = setup;
@@ -112,7 +112,7 @@ class CopyRoute {
 
     private Future<ByteString> execute(String keyspace, CopyStep step, Actor actor) {
         if (replicas.format() < KeyTableStatus.FORMAT) {
-            map.confirmBelowFormat(KeyTableStatus.FORMAT);
+            start.confirmBelowFormat(KeyTableStatus.FORMAT);
             // The leader may run an older release, which would take the step for the first part of a backup.
             return Future.failedFuture(EtcdError.NO_KEY_TABLE.exception());
         }
