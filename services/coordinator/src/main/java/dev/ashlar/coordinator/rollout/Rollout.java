@@ -221,7 +221,8 @@ final class Rollout {
         status = waiting(
                 next.exists() ? stopping(next) : creating(next),
                 isRefused ? REFUSED + next.name() + ": " + next.cause() : status.message());
-        if (!next.exists() && (status.phase() == Phase.HELD || nowS - status.sinceS() >= CREATION_S_MAX)) {
+        // Without a refusal, the control plane may only be restarting.
+        if (!next.exists() && (status.phase() == Phase.HELD || (isRefused && nowS - status.sinceS() >= CREATION_S_MAX))) {
             return reject(
                     isRefused
                             ? status.message()

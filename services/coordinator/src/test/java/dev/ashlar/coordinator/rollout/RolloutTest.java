@@ -37,19 +37,32 @@ class RolloutTest {
         assertThat(set.partition).isEqualTo(Plan.RESTING_PARTITION);
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "too much memory, the API server refuses to create store-2: too much memory",
-        "'',              Kubernetes has not created store-2; see the events of the StatefulSet"
-    })
-    void podThatAdmissionRefusesIsBackWithinAMinute(String refusal, String reason) {
-        set.refusal = refusal;
+    @Test
+    void podThatIsMissingWithoutARefusalGetsTheWholeTimeout() {
+        set.refusal = "";
         set.push("forbidden");
         set.runUntil("creating store-2");
 
         set.run(40);
 
-        assertThat(set.status().sentence("2")).isEqualTo("Rollout of 2 is rejected, taken back: " + reason);
+        assertThat(set.status().step()).isEqualTo("creating store-2");
+
+        set.run(PAST_TIMEOUT);
+
+        assertThat(set.status().sentence("2"))
+                .endsWith("taken back: Kubernetes has not created store-2; see the events of the StatefulSet");
+    }
+
+    @Test
+    void podThatAdmissionRefusesIsBackWithinAMinute() {
+        set.refusal = "too much memory";
+        set.push("forbidden");
+        set.runUntil("creating store-2");
+
+        set.run(40);
+
+        assertThat(set.status().sentence("2"))
+                .isEqualTo("Rollout of 2 is rejected, taken back: the API server refuses to create store-2: too much memory");
         assertThat(set.revisions()).containsExactly("old", "old", "old");
     }
 
