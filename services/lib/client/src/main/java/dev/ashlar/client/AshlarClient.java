@@ -424,6 +424,10 @@ public final class AshlarClient implements AutoCloseable {
         }
         open.forEach(Supervisor::stop);
         open.forEach(Supervisor::close);
-        sender.close();
+        // The recipe whose listener calls this method still has to release its hold.
+        open.stream()
+                .filter(Supervisor::isOwnThread)
+                .findAny()
+                .ifPresentOrElse(calling -> calling.atEnd(sender::close), sender::close);
     }
 }

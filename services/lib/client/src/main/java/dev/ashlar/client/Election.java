@@ -42,7 +42,8 @@ public final class Election implements AutoCloseable {
 
         /**
          * Called once after each {@link #elected}, when the leadership is lost or may be, or when the election is closed. In the
-         * last case no other candidate is elected before this method returns.
+         * last case the lock is released when this method returns, or after 15 s. So end the process here only if the lock
+         * has a loss cause: during a shutdown, {@code System.exit} blocks.
          *
          * @param term the lock of the leadership, with the {@linkplain HeldLock#lossCause cause} if it was lost
          */

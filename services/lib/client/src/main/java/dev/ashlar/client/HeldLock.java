@@ -1,5 +1,6 @@
 package dev.ashlar.client;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -55,6 +56,17 @@ public final class HeldLock implements AutoCloseable {
      */
     public Optional<String> key() {
         return keyValue.map(value -> KeyLocks.keyOf(name()));
+    }
+
+    /**
+     * Returns the value of the lock's {@linkplain #key key}, which has a random part. A fence should compare it too, since a
+     * cluster that was replaced can repeat a revision.
+     *
+     * @return the value, or empty for a lock of {@code /v1/locks}
+     * @since 0.6.0
+     */
+    public Optional<String> keyText() {
+        return keyValue.map(value -> new String(value, StandardCharsets.UTF_8));
     }
 
     /**

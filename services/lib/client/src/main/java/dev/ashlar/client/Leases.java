@@ -33,6 +33,7 @@ public final class Leases {
     private static final String ANY_KEY = "lease";
 
     private final Sender sender;
+    private final boolean isDefault;
 
     /** See {@link #areServed}; null until a store has told. */
     private volatile Boolean served;
@@ -40,7 +41,8 @@ public final class Leases {
     Leases(Sender sender) {
         this.sender = sender;
         Optional<String> keyspace = sender.connection().keyspace();
-        this.served = keyspace.equals(Optional.of(Connection.DEFAULT_KEYSPACE)) ? null : (Boolean) keyspace.isPresent();
+        this.isDefault = keyspace.equals(Optional.of(Connection.DEFAULT_KEYSPACE));
+        this.served = isDefault ? null : (Boolean) keyspace.isPresent();
     }
 
     /**
@@ -48,7 +50,13 @@ public final class Leases {
      * {@code default} that depends on the number of shards, so the first call asks a store.
      */
     boolean areServed() {
-        if (served == null) {
+        Boolean known = served;
+        return known != null ? known : areServedNow();
+    }
+
+    /** Like {@link #areServed}, but always asks for the keyspace {@code default}: a restore can change the number of shards. */
+    boolean areServedNow() {
+        if (isDefault) {
             try {
                 var unused = get("1", false);
                 served = true;

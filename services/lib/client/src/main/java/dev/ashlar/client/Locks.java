@@ -29,7 +29,7 @@ final class Locks {
     /** @param isShared whether other acquisitions may use the same owner */
     Optional<HeldLock> acquire(String name, String owner, boolean isShared, Duration ttl, Duration wait) {
         Duration limit = wait.isNegative() ? Duration.ZERO : wait.compareTo(FOREVER) > 0 ? FOREVER : wait;
-        if (!leases.areServed()) {
+        if (!leases.areServedNow()) {
             return ofStores.acquire(name, owner, isShared, ttl, limit);
         }
         check(name, owner, ttl);
@@ -37,7 +37,7 @@ final class Locks {
     }
 
     Optional<LockHolder> holder(String name) {
-        return leases.areServed() ? ofKeys.holder(name) : ofStores.holder(name);
+        return leases.areServedNow() ? ofKeys.holder(name) : ofStores.holder(name);
     }
 
     /** Refuses what {@code /v1/locks} would refuse, without a request. */

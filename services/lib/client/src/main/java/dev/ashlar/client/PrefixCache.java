@@ -107,7 +107,7 @@ public final class PrefixCache implements AutoCloseable {
         if (differs) {
             try {
                 listener.accept(next);
-            } catch (RuntimeException failed) {
+            } catch (Throwable failed) {
                 Log.get().log(Level.WARNING, () -> "The listener of the cache of " + prefix + " has failed", failed);
             }
         }

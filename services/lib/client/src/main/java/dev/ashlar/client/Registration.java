@@ -52,7 +52,7 @@ public final class Registration implements AutoCloseable {
     }
 
     void register() {
-        Hold written = leases.areServed() ? leases.hold(key, value, ttl, WriteOptions.NONE) : writeWithTtl();
+        Hold written = leases.areServedNow() ? leases.hold(key, value, ttl, WriteOptions.NONE) : writeWithTtl();
         supervisor.hold(written, () -> hold = written, () -> hold = null);
     }
 

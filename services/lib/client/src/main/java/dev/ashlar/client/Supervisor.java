@@ -32,10 +32,13 @@ final class Supervisor {
     private final CountDownLatch succeededOrClosed = new CountDownLatch(1);
     private volatile Thread thread;
     private volatile RuntimeException failure;
+    private volatile Hold held;
     private boolean closed;
 
     /** Used only by {@link #thread}. */
     private long pauseMs = PAUSE_MS_MIN;
+
+    private Runnable atEnd = () -> {};
 
     /**
      * @param name for messages and the thread's name, such as {@code election jobs/7}
@@ -61,11 +64,14 @@ final class Supervisor {
                     failed(failed);
                 } catch (InterruptedException closing) {
                     // The loop's condition decides: a listener may have interrupted this thread, too.
+                } catch (Throwable failed) {
+                    failed(new IllegalStateException("a listener has thrown " + failed, failed));
                 }
                 pause();
             }
         } finally {
             running.remove(this);
+            atEnd.run();
         }
     }
 
@@ -125,6 +131,7 @@ final class Supervisor {
             if (isClosed()) {
                 return;
             }
+            held = hold;
             hold.keep(() -> {});
             try {
                 began.run();
@@ -174,11 +181,17 @@ final class Supervisor {
             Threads.join(thread, CLOSE_LIMIT);
             if (thread.isAlive()) {
                 Log.get().log(Level.WARNING, () -> "The " + name + " is closed, but its listener has not returned");
+                Optional.ofNullable(held).ifPresent(Hold::close);
             }
         }
     }
 
-    private boolean isOwnThread() {
+    /** Called by a listener: runs an action after the task has ended, and has released its hold. */
+    void atEnd(Runnable action) {
+        atEnd = action;
+    }
+
+    boolean isOwnThread() {
         return Thread.currentThread().equals(thread);
     }
 }

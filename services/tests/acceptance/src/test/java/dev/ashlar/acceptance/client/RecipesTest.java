@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -203,7 +204,32 @@ class RecipesTest {
         ashlar(3, "lock cli --owner bob --release");
         ashlar(0, "lock cli --owner alice --release");
         assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_REVISION")).matches("cli\\.lock=\\d+\\s*");
+        assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_VALUE")).startsWith("cli.lock={").contains("\"id\"");
         ashlar(1, "lock cli --who");
+    }
+
+    @ParameterizedTest
+    @FieldSource("SCOPES")
+    void anElectionOutlivesAnErrorOfItsListenerWhichMayCloseTheClient(String scope) {
+        AshlarClient client = client(scope);
+        AshlarClient observer = client(scope);
+        AtomicInteger terms = new AtomicInteger();
+
+        var unused = client.election("listener", "a", HOUR, new Election.Listener() {
+            @Override
+            public void elected(HeldLock term) {
+                if (terms.incrementAndGet() == 1) {
+                    throw new AssertionError("a fault of the application");
+                }
+                client.close();
+            }
+
+            @Override
+            public void deposed(HeldLock term) {}
+        });
+
+        cluster.await("the second term", () -> terms.get() == 2);
+        cluster.await("the release", () -> observer.lockHolder("listener").isEmpty());
     }
 
     @ParameterizedTest

@@ -62,7 +62,10 @@ final class CommandUnderLock {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         CallerLocale.restore(builder.environment());
         builder.environment().put("ASHLAR_FENCING", lock.fence().header());
-        lock.key().ifPresent(key -> builder.environment().put("ASHLAR_IF_REVISION", key + "=" + lock.fencingToken()));
+        lock.key().ifPresent(key -> {
+            builder.environment().put("ASHLAR_IF_REVISION", key + "=" + lock.fencingToken());
+            builder.environment().put("ASHLAR_IF_VALUE", key + "=" + lock.keyText().orElseThrow());
+        });
         try {
             return builder.start();
         } catch (IOException e) {

@@ -51,7 +51,7 @@ public final class LockCommand implements Command {
                         "With a COMMAND the lock is renewed while the command runs, and released when it exits; the exit code is"
                                 + " the command's.",
                         "The command gets the fencing token in ASHLAR_FENCING; send it with writes as the header Ashlar-Fencing.",
-                        "In a keyspace the lock is the key NAME.lock with a lease, and a renewal keeps its first TTL. Fence writes there with `ashlar txn --if-revision \"$ASHLAR_IF_REVISION\"`.",
+                        "In a keyspace the lock is the key NAME.lock with a lease, and a renewal keeps its first TTL. Fence writes there with `ashlar txn --if-revision \"$ASHLAR_IF_REVISION\" --if-value \"$ASHLAR_IF_VALUE\"`.",
                         "If the lock is lost or cannot be renewed for two thirds of its TTL, or if ashlar itself is terminated, the command and its child processes get SIGTERM, and SIGKILL a sixth of the TTL later.")
                 .argument("NAME", "The lock: any name of 1 to 1024 bytes of UTF-8.")
                 .rest("COMMAND", "What to run, after --.")
