@@ -222,7 +222,8 @@ final class Rollout {
                 next.exists() ? stopping(next) : creating(next),
                 isRefused ? REFUSED + next.name() + ": " + next.cause() : status.message());
         // Without a refusal, the control plane may only be restarting.
-        if (!next.exists() && (status.phase() == Phase.HELD || (isRefused && nowS - status.sinceS() >= CREATION_S_MAX))) {
+        if (!next.exists()
+                && (status.phase() == Phase.HELD || (isRefused && nowS - status.sinceS() >= CREATION_S_MAX))) {
             return reject(
                     isRefused
                             ? status.message()

@@ -62,7 +62,8 @@ class RolloutTest {
         set.run(40);
 
         assertThat(set.status().sentence("2"))
-                .isEqualTo("Rollout of 2 is rejected, taken back: the API server refuses to create store-2: too much memory");
+                .isEqualTo(
+                        "Rollout of 2 is rejected, taken back: the API server refuses to create store-2: too much memory");
         assertThat(set.revisions()).containsExactly("old", "old", "old");
     }
 

@@ -204,7 +204,9 @@ class RecipesTest {
         ashlar(3, "lock cli --owner bob --release");
         ashlar(0, "lock cli --owner alice --release");
         assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_REVISION")).matches("cli\\.lock=\\d+\\s*");
-        assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_VALUE")).startsWith("cli.lock={").contains("\"id\"");
+        assertThat(ashlar(0, "lock cli -- printenv ASHLAR_IF_VALUE"))
+                .startsWith("cli.lock={")
+                .contains("\"id\"");
         ashlar(1, "lock cli --who");
     }
 

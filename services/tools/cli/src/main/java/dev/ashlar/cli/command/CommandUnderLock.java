@@ -64,7 +64,8 @@ final class CommandUnderLock {
         builder.environment().put("ASHLAR_FENCING", lock.fence().header());
         lock.key().ifPresent(key -> {
             builder.environment().put("ASHLAR_IF_REVISION", key + "=" + lock.fencingToken());
-            builder.environment().put("ASHLAR_IF_VALUE", key + "=" + lock.keyText().orElseThrow());
+            builder.environment()
+                    .put("ASHLAR_IF_VALUE", key + "=" + lock.keyText().orElseThrow());
         });
         try {
             return builder.start();
