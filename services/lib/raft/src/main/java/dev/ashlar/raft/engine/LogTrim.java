@@ -31,9 +31,9 @@ import dev.ashlar.raft.wire.Entry;
  *   <li>One snapshot after a fixed number of entries, at exactly the index where MicroRaft would take its own, which
  *       then has nothing to do. MicroRaft would truncate by a count from that index. If the log already begins later,
  *       for instance after a restart, it assumes entries that are not there.
- *   <li>One more whenever the shared log exceeds its target size. The entries kept for slow followers are then bounded
- *       in bytes: the usual tenth of all entries would fill the disk if they are large (S9). A follower that lacks more
- *       gets a snapshot.
+ *   <li>One more whenever the shared log exceeds its target size, or is too long for an empty follower
+ *       ({@link ShortLog}). The entries kept for slow followers are then bounded in bytes: the usual tenth of all entries
+ *       would fill the disk if they are large (S9). A follower that lacks more gets a snapshot.
  *   <li>No such extra snapshot while a peer copies the state, or is about to continue from the copy, as long as the log
  *       may grow: otherwise the copy would be outdated on arrival.
  * </ol>
@@ -78,7 +78,7 @@ final class LogTrim {
         }
     }
 
-    /** Takes a snapshot because the shared log is too large and this group holds a part of it. */
+    /** Takes a snapshot because the log is too large. */
     void shrink(long keptBytesMax) {
         long index = node.state().lastApplied();
         if (index > node.state().log().snapshotIndex() && (!isBeingCopied() || store.isCrowded())) {

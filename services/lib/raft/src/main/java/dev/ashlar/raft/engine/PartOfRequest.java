@@ -25,6 +25,18 @@ final class PartOfRequest {
         return of(raft, request, stored, 0);
     }
 
+    /** The request without entries and indexes, to which MicroRaft responds with a {@link KeepAlive}. */
+    static AppendEntriesRequest keepAlive(RaftNodeImpl raft, AppendEntriesRequest request) {
+        return raft.getModelFactory()
+                .createAppendEntriesRequestBuilder()
+                .setGroupId(request.getGroupId())
+                .setSender(request.getSender())
+                .setTerm(request.getTerm())
+                .setQuerySequenceNumber(request.getQuerySequenceNumber())
+                .setLogEntries(List.of())
+                .build();
+    }
+
     /** The request with a prefix of its entries, and with the sequence number that the response is to repeat. */
     static AppendEntriesRequest of(
             RaftNodeImpl raft, AppendEntriesRequest request, List<LogEntry> entries, long sequence) {

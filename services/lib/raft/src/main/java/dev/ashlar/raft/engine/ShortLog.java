@@ -3,10 +3,13 @@ package dev.ashlar.raft.engine;
 import java.util.Optional;
 
 import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.log.RaftLog;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.LeaderState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesFailureResponse;
+
+import dev.ashlar.raft.wire.Entry;
 
 /**
  * Finds the end of a follower's log in one step (Raft §5.3, "conflict index"). This is a workaround for MicroRaft,
@@ -19,6 +22,8 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
  *       format. A leader of an older version ignores it and uses the rejection that follows.
  *   <li>A leader that receives a rejection below its next index continues from there at once: {@link #applyRefusal}.
  *       MicroRaft takes one more step back, to the follower's end.
+ *   <li>If the follower has nothing and the log is long, the leader truncates the log, so that MicroRaft offers a
+ *       snapshot: {@link #needsSnapshot}. Applying entries costs many times as much as receiving their result.
  * </ol>
  *
  * <p>Where an entry differs instead of missing, MicroRaft goes back by one as before: these are the few entries that
@@ -26,6 +31,9 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
  * trip and nothing else. Engine thread only.
  */
 final class ShortLog {
+    /** Size of the longest log that an empty follower replays. */
+    static final long REPLAY_BYTES_MAX = 32 << 20;
+
     private ShortLog() {}
 
     /** On the follower: the rejection to send first; empty when the log does not end before the rejected entry. */
@@ -43,6 +51,19 @@ final class ShortLog {
                 .setQuerySequenceNumber(refusal.getQuerySequenceNumber())
                 .setFlowControlSequenceNumber(refusal.getFlowControlSequenceNumber())
                 .build());
+    }
+
+    /** On the leader: whether a rejection is that of the first entry, and the applied entries are too many to replay. */
+    static boolean needsSnapshot(RaftState raft, AppendEntriesFailureResponse refusal) {
+        RaftLog log = raft.log();
+        if (raft.leaderState() == null || refusal.getTerm() != raft.term() || refusal.getExpectedNextIndex() != 2) {
+            return false;
+        }
+        long bytes = 0;
+        for (long index = 1; index <= raft.lastApplied() && log.containsLogEntry(index); index++) {
+            bytes += ((Entry) log.getLogEntry(index)).payloadBytes();
+        }
+        return bytes > REPLAY_BYTES_MAX;
     }
 
     /** On the leader: called before MicroRaft handles the rejection. */

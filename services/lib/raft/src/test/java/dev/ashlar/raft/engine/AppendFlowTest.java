@@ -51,6 +51,57 @@ class AppendFlowTest extends SimScenarioTest {
         assertThat(cluster.acknowledgedCount()).isOne();
     }
 
+    @Test
+    void aBusyFollowerGetsEachEntryOnce() {
+        startWithBusyFollower();
+        long before = cluster.world.sentBytes(a.id, b.id);
+
+        writeTwelveMegabytes();
+        cluster.world.runFor(5 * SECOND);
+        assertThat(b.group(0).elections().followsLeader()).isTrue();
+        b.applyThread().hangs(false);
+        cluster.world.runFor(3 * SECOND);
+
+        cluster.checkConverged();
+        assertThat(cluster.world.sentBytes(a.id, b.id) - before).isLessThan(121 * VALUE_BYTES);
+    }
+
+    @Test
+    void aBusyFollowerDropsTheEntriesOfAFormerLeader() {
+        startWithBusyFollower();
+        cluster.world.rule(a.id, c.id, SimWorld.Rule.CUT);
+        cluster.submit(0);
+        cluster.world.runFor(SECOND / 3);
+        long lastIndex = b.status(0).lastIndex();
+        assertThat(a.status(0).lastIndex()).isGreaterThan(lastIndex);
+
+        a.kill();
+        cluster.world.heal();
+        cluster.world.runFor(5 * SECOND);
+        b.applyThread().hangs(false);
+        a.start();
+
+        assertWrites(5);
+        cluster.world.runFor(3 * SECOND);
+        cluster.checkConverged();
+    }
+
+    /** Afterwards the backlog of {@code b} is full. */
+    private void startWithBusyFollower() {
+        startWithLargeLog();
+        cluster.heavyEvery = 1;
+        b.applyThread().hangs(true);
+        cluster.submit(0);
+        cluster.world.runFor(SECOND / 4);
+        cluster.heavyEvery = 0;
+        for (int i = 0; i < Applier.FULL_ENTRIES; i++) {
+            cluster.submit(0);
+            cluster.world.runFor(SECOND / 50);
+        }
+        cluster.world.runFor(SECOND);
+        assertThat(b.group(0).applier().isFull()).isTrue();
+    }
+
     private void startWithLargeLog() {
         cluster = new SimCluster(7, 3, 1, 1_000, directory);
         cluster.segmentBytes = 8 << 20;

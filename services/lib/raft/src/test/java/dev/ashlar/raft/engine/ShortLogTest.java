@@ -1,5 +1,7 @@
 package dev.ashlar.raft.engine;
 
+import java.util.List;
+
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,6 +40,47 @@ class ShortLogTest extends SimClusterTest {
         late.kill();
         write(ENTRIES);
         catchesUp(late);
+    }
+
+    @Test
+    void anEmptyLearnerReplaysAShortLog() {
+        SimNode leader = addLearnerAfter(2);
+
+        assertThat(leader.state(0).snapshotsAsked()).isZero();
+    }
+
+    @Test
+    void anEmptyLearnerGetsASnapshotInsteadOfALongLog() {
+        SimNode leader = addLearnerAfter(34);
+
+        assertThat(leader.state(0).snapshotsAsked()).isOne();
+        assertThat(cluster.world.sentBytes(leader.id, cluster.nodes().getLast().id))
+                .isLessThan(1 << 20);
+    }
+
+    /** Adds a learner after a sole voter has written entries of 1 MiB, and returns the voter. */
+    private SimNode addLearnerAfter(int entries) {
+        cluster = new SimCluster(33, 2, 1, 10_000, directory);
+        cluster.segmentBytes = 8 << 20;
+        cluster.logTargetBytes = 256 << 20;
+        SimNode leader = cluster.nodes().getFirst();
+        SimNode learner = cluster.nodes().getLast();
+        cluster.spares.add(learner.id);
+        cluster.startAll();
+        cluster.world.runFor(4 * SECOND);
+        for (int i = 0; i < entries; i++) {
+            cluster.submit(0, 1 << 20);
+            cluster.world.runFor(SECOND / 10);
+        }
+
+        learner.create(0, cluster.member(learner.id), cluster.voters(), List.of());
+        var unused = leader.addLearner(0, cluster.member(learner.id));
+        cluster.world.runFor(5 * SECOND);
+
+        assertThat(learner.state(0).applied())
+                .isEqualTo(leader.state(0).applied())
+                .hasSize(entries);
+        return leader;
     }
 
     private void write(int entries) {
