@@ -74,6 +74,24 @@ class LockContractTest extends Contract {
     }
 
     @Test
+    void aFencedRenewalOrReleaseAppliesOnlyToItsOwnHold() throws Exception {
+        String path = "/v1/locks/again";
+        String owner = "{\"owner\":\"a\"}";
+        String old = "again=" + token(acquire("again", "a", ""));
+        assertThat(send("DELETE", path, owner, "Ashlar-Fencing", old).statusCode())
+                .isEqualTo(204);
+        assertProblem(send("POST", path, "{\"owner\":\"a\",\"wait\":\"1m\"}", "Ashlar-Fencing", old), 412, "fenced");
+        long current = token(send("POST", path, owner, "Ashlar-Fencing", "another=1"));
+
+        assertProblem(send("POST", path, owner, "Ashlar-Fencing", old), 412, "fenced");
+        assertProblem(send("DELETE", path, owner, "Ashlar-Fencing", old), 412, "fenced");
+        assertProblem(send("DELETE", path + "?owner=a", "", "Ashlar-Fencing", old), 412, "fenced");
+
+        assertThat(token(send("POST", path, owner, "Ashlar-Fencing", "again=" + current)))
+                .isEqualTo(current);
+    }
+
+    @Test
     void oneOwnerHoldsALockUntilItIsReleased() throws Exception {
         HttpResponse<String> first = acquire("jobs/7", "a", ",\"ttl\":\"30s\"");
         long token = token(first);
