@@ -45,7 +45,7 @@ class RolloutTest {
 
         set.run(40);
 
-        assertThat(set.status().step()).isEqualTo("creating store-2");
+        assertThat(set.status().step().text()).isEqualTo("creating store-2");
 
         set.run(PAST_TIMEOUT);
 

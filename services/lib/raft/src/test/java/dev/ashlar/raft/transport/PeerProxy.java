@@ -43,6 +43,7 @@ public final class PeerProxy implements AutoCloseable {
     }
 
     private final ServerSocket listener;
+    private final Thread acceptor;
     private final int targetPort;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile Fault fault = Fault.NONE;
@@ -56,7 +57,7 @@ public final class PeerProxy implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Thread.ofVirtual().start(this::accept);
+        acceptor = Thread.ofVirtual().start(this::accept);
     }
 
     public int port() {
@@ -89,8 +90,9 @@ public final class PeerProxy implements AutoCloseable {
     }
 
     /** Keeps the open connections, and accepts no further one. */
-    void stopListening() throws IOException {
+    void stopListening() throws IOException, InterruptedException {
         listener.close();
+        acceptor.join(); // The kernel accepts connections until the blocked call has returned.
     }
 
     @Override
