@@ -169,7 +169,7 @@ class ForkMergeTest {
         assertThat(objects(folder)).isEqualTo(before);
     }
 
-    /** The objects of both services, without the fields and the variable that later releases add to pods. */
+    /** The objects of both services, without the fields and the variables that later releases add to pods. */
     private List<JsonNode> objects(String folder) throws Exception {
         List<JsonNode> objects = new ArrayList<>(fork.render(folder + "/store").objects());
         objects.addAll(fork.render(folder + "/coordinator").objects());
@@ -188,6 +188,11 @@ class ForkMergeTest {
                 ((ArrayNode) container.path("env"))
                         .removeIf(variable -> variable.path("name").asText().equals("ASHLAR_VERSION")
                                 && variable.path("value").equals(container.path("image")));
+                ((ArrayNode) container.path("env"))
+                        .removeIf(variable -> variable.path("name").asText().equals("ASHLAR_NODE")
+                                && variable.at("/valueFrom/fieldRef/fieldPath")
+                                        .asText()
+                                        .equals("spec.nodeName"));
             }
         }
         return objects;
