@@ -3,6 +3,7 @@ package dev.ashlar.store.http.scan;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -36,6 +37,7 @@ import dev.ashlar.common.memory.Reservation;
 import dev.ashlar.common.memory.Resource;
 import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.forward.LeaderWait;
 import dev.ashlar.store.http.JsonText;
 import dev.ashlar.store.http.KeyScope;
 import dev.ashlar.store.http.KeyScopes;
@@ -212,14 +214,16 @@ public class ScanRoute {
         var unused = pages.localPage(shard, keyspace, scan)
                 .thenCompose(page -> threads.run(() -> PageText.of(frames ? KvFrames.page(page) : json(page))))
                 .whenComplete((page, failed) -> context.runOnContext(now -> {
+                    OptionalLong timeMs = pages.shardTimeMs(shard);
                     if (failed != null) {
                         ProblemAnswer.send(request, problem(failed));
+                    } else if (timeMs.isEmpty()) {
+                        ProblemAnswer.send(request, LeaderWait.noLeader(shard, "this store no longer leads it"));
                     } else {
                         memory.resize(page.length());
                         HttpServerResponse response = request.response();
-                        pages.shardTimeMs(shard)
-                                .ifPresent(timeMs -> response.putHeader(Headers.SHARD_TIME_MS, Long.toString(timeMs)));
-                        response.putHeader(HttpHeaders.CONTENT_TYPE, frames ? ShardPages.FRAMES : Headers.JSON)
+                        response.putHeader(Headers.SHARD_TIME_MS, Long.toString(timeMs.getAsLong()))
+                                .putHeader(HttpHeaders.CONTENT_TYPE, frames ? ShardPages.FRAMES : Headers.JSON)
                                 .putHeader(HttpHeaders.CONTENT_LENGTH, Long.toString(page.length()));
                         new PageWriter(vertx, request, Limits.STALLED_CLIENT_MS).write(page, response::end);
                     }

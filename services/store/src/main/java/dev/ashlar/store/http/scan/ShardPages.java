@@ -230,13 +230,25 @@ public class ShardPages {
         if (answer.status() != 200) {
             throw LeaderWait.noLeader(shard, "leadership is moving");
         }
-        byte[] body = answer.body().getBytes();
+        return decode(shard, answer.headers(), answer.body().getBytes(), json);
+    }
+
+    /**
+     * Decodes a leader's page. Every version that sends frames also sends the shard's time, unless it has lost the
+     * leadership during the read, as stores up to 0.5.0 can. That page is requested again, since its keys would seem to
+     * have no TTL.
+     */
+    static ScanPage decode(int shard, MultiMap headers, byte[] body, ObjectMapper json) {
+        boolean isFramed = FRAMES.equals(headers.get(HttpHeaders.CONTENT_TYPE));
+        String timeMs = headers.get(Headers.SHARD_TIME_MS);
+        if (isFramed && timeMs == null) {
+            throw LeaderWait.noLeader(shard, "leadership is moving");
+        }
         try {
-            ScanPage page = FRAMES.equals(answer.headers().get(HttpHeaders.CONTENT_TYPE))
+            ScanPage page = isFramed
                     ? KvFrames.readPage(body)
                             .orElseThrow(() -> new IllegalArgumentException("the response is not a valid page"))
                     : json.readValue(body, ScanPageWire.class).toPage();
-            String timeMs = answer.headers().get(Headers.SHARD_TIME_MS);
             return byWallClock(page, timeMs == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(timeMs)));
         } catch (IOException | RuntimeException garbled) {
             throw new ApiException(ErrorCode.INTERNAL, "the leader of shard " + shard + " gave no valid page");

@@ -3,12 +3,20 @@ package dev.ashlar.store.http.scan;
 import java.util.List;
 import java.util.OptionalLong;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.common.error.ApiException;
+import dev.ashlar.common.error.ErrorCode;
+import dev.ashlar.store.api.Headers;
+import dev.ashlar.store.kv.command.KvFrames;
 import dev.ashlar.store.kv.row.Item;
 import dev.ashlar.store.kv.scan.ScanPage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ShardPagesTest {
     private static final ScanPage PAGE = new ScanPage(List.of(item("a", 5_000), item("b", 0)), true);
@@ -29,6 +37,19 @@ class ShardPagesTest {
     void nothingIsSaidWhenTheTimeOfTheShardIsNotKnown() {
         assertThat(ShardPages.byWallClock(PAGE, OptionalLong.empty()).items())
                 .allMatch(item -> item.expiresAtMs() == 0);
+    }
+
+    @Test
+    void aPageIsRequestedAgainWhenItsSenderLostTheLeadershipDuringTheRead() {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap().set(HttpHeaders.CONTENT_TYPE, ShardPages.FRAMES);
+
+        assertThatThrownBy(() -> ShardPages.decode(0, headers, KvFrames.page(PAGE), new ObjectMapper()))
+                .isInstanceOfSatisfying(
+                        ApiException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER));
+
+        headers.set(Headers.SHARD_TIME_MS, "2000");
+        ScanPage page = ShardPages.decode(0, headers, KvFrames.page(PAGE), new ObjectMapper());
+        assertThat(page.items().getFirst().expiresAtMs()).isPositive();
     }
 
     private static Item item(String key, long expiresAtMs) {
