@@ -20,16 +20,16 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ErrorCode;
-import dev.ashlar.store.api.AccessRoute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Every route of the store stands in the rules of the access filter. One that does not is served to administrators alone, which
- * is safe but hardly meant: whoever adds a route decides here what it needs. Resources are administrative calls, and
- * need no row. Every route that clients call stands in the OpenAPI document; that the document and the processes agree is seen in the acceptance tests.
+ * Every route of the store has a row in {@link HttpCall}, and every row has a route. {@code HttpCallTest} compares the rows with
+ * the OpenAPI document, and the acceptance tests compare the document with running processes.
  */
 @QuarkusTest
 @QuarkusTestResource(OneStoreCluster.class)
@@ -41,14 +41,19 @@ class RoutesHaveRulesTest {
     Router router;
 
     @Test
-    void everyRouteOfTheServerHasARule() {
-        Set<String> resources = resources();
-        List<String> missing = paths().stream()
-                .filter(path -> !resources.contains(template(path)))
-                .filter(path -> !hasRule(KeyspacePath.plain(path.replaceAll(":(\\w+)", "x"))))
-                .toList();
-        assertThat(missing).as("routes without a rule in AccessRoute").isEmpty();
-        assertThat(router.getRoutes()).as("the routes were found").anyMatch(route -> "/v1/kv".equals(route.getPath()));
+    void theRoutesAreThoseOfTheTable() {
+        Set<String> served = new TreeSet<>();
+        paths().forEach(path -> served.add(KeyspacePath.plain(template(path))));
+        // Keys and locks are found by the prefix of the raw path, so their routes have no path.
+        served.add(HttpCall.GET_KEY.path());
+        served.add(HttpCall.GET_LOCK.path());
+        served.removeIf(path -> path.startsWith("/internal/"));
+
+        assertThat(served)
+                .containsExactlyInAnyOrderElementsOf(CallPath.all().stream()
+                        .map(CallPath::template)
+                        .filter(path -> !path.startsWith("/internal/"))
+                        .toList());
     }
 
     /** The framework alone would refuse other methods without {@code Allow}, and other media types with an empty 406. */
@@ -81,23 +86,6 @@ class RoutesHaveRulesTest {
 
     private static String template(String route) {
         return route.replaceAll(":(\\w+)", "{$1}");
-    }
-
-    @Test
-    void everyRouteStandsInTheDocument() throws IOException {
-        JsonNode document = document();
-        Set<String> documented = new TreeSet<>();
-        document.path("paths").fieldNames().forEachRemaining(documented::add);
-        Set<String> served = new TreeSet<>();
-        paths().forEach(path -> served.add(template(path)));
-        AccessRoute.RULES.rows().forEach(row -> served.add(row.template()));
-        served.removeIf(path -> path.startsWith("/internal/"));
-        // No route has the path of a key. The history is served in one keyspace only, which has it at /v1/history too.
-        served.add("/v1/keyspaces/{name}/kv/{key}");
-        served.remove("/v1/keyspaces/{name}/history");
-        // Without a keyspace, these paths only say where leases are.
-        served.removeIf(path -> path.startsWith("/v1/leases"));
-        assertThat(documented).containsExactlyInAnyOrderElementsOf(served);
     }
 
     @Test
@@ -151,10 +139,6 @@ class RoutesHaveRulesTest {
                 // The resources of the framework, whose paths the other test looks at.
                 .filter(path -> !path.equals("/"))
                 .toList();
-    }
-
-    private static boolean hasRule(String path) {
-        return AccessRoute.RULES.rows().stream().anyMatch(row -> row.covers(path));
     }
 
     private static String join(String base, String path) {

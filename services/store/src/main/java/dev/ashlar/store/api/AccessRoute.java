@@ -10,21 +10,19 @@ import jakarta.inject.Singleton;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.answer.UnroutedRequests;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.Origins;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.filter.RuleTable;
-import dev.ashlar.common.Limits;
 import dev.ashlar.common.admission.ConcurrencyLimit;
 import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.query.Durations;
 import dev.ashlar.common.query.PercentDecoder;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
@@ -33,41 +31,6 @@ import dev.ashlar.store.config.StoreConfig;
 /** Puts the access filter in front of all routes of the store, and says what they need. */
 @Singleton
 public class AccessRoute {
-    /**
-     * What each route needs. A route that does not stand here needs an administrator. Keys and prefixes are decoded as
-     * the routes decode them, so that both speak of the same. The rows for keys also apply below
-     * {@code /v1/keyspaces/{name}}, with the grants for that keyspace.
-     */
-    public static final RuleTable RULES = RuleTable.of(AccessRoute::key, AccessRoute::prefix)
-            .readKey("GET HEAD", "/v1/kv/{key}")
-            .writeKey("PUT DELETE", "/v1/kv/{key}")
-            .readRange("GET HEAD", "/v1/kv")
-            .writeRange("DELETE", "/v1/kv")
-            .readRange("GET HEAD", "/v1/watch")
-            .readRange("GET HEAD", "/v1/history")
-            .readRange("GET HEAD", "/v1/locks")
-            .readKey("GET HEAD", "/v1/locks/{name}")
-            .writeKey("POST DELETE", "/v1/locks/{name}")
-            .anyToken("GET HEAD", "/v1/cluster")
-            // Their keys stand in the body: they check each of them with require.
-            .anyToken("POST", "/v1/txn")
-            .anyToken("POST", "/v1/batch")
-            // The keyspace checks the rights on a lease, as for etcd's API.
-            .anyToken("POST", "/v1/leases")
-            .anyToken("GET HEAD POST DELETE", "/v1/leases/{id}")
-            // The response has the keyspaces that the token is for.
-            .anyToken("GET HEAD", "/v1/keyspaces")
-            .admin("GET HEAD", "/v1/backup")
-            .admin("PUT", "/v1/archive")
-            .admin("GET", "/v1/archive/marks/{shard}")
-            .admin("GET", "/v1/archive/entries/{shard}")
-            .admin("GET", "/v1/archive/checkpoints/{shard}")
-            .admin("POST", "/v1/revision")
-            .admin("PUT POST", "/v1/restore")
-            .admin("PUT DELETE POST", "/v1/keyspaces/{name}")
-            .peer("GET HEAD POST PUT DELETE", "/internal/{call}")
-            .build();
-
     private final AccessFilter filter;
     private final Origins origins;
     private final StoreAdmission admission;
@@ -77,7 +40,7 @@ public class AccessRoute {
     AccessRoute(Access access, StoreConfig config, StoreAdmission admission, MeterRegistry metrics) {
         this.admission = admission;
         this.origins = Origins.of(config.corsOrigins());
-        this.filter = access.filter(RULES, origins);
+        this.filter = access.filter(rules(), origins);
         this.metrics = metrics;
     }
 
@@ -126,42 +89,28 @@ public class AccessRoute {
                 .register(metrics);
     }
 
-    static boolean isShort(HttpServerRequest request) {
-        return isShort(request.path(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
-    }
-
     /**
-     * Requests for keys that are meant to end soon. Those that wait for a change and batches that are streamed are not;
-     * they have bounds of their own. A message with forwarded commands counts as one request. Each argument may be null.
+     * The access rules of {@link HttpCall}. Any other request needs an administrator. Keys and prefixes are decoded as the routes
+     * decode them, so that the checked key is the served key.
      */
-    public static boolean isShort(String path, String query, String contentType) {
-        if (path == null) {
-            return false;
+    static RuleTable rules() {
+        RuleTable.Builder rules = RuleTable.of(AccessRoute::key, AccessRoute::prefix);
+        for (HttpCall call : HttpCall.values()) {
+            String methods = String.join(" ", call.methods());
+            // A rule ends at its first parameter, and covers every path below it.
+            String path = call.path().replaceFirst("}.*", "}");
+            rules = switch (call.needs()) {
+                case READ_KEY -> rules.readKey(methods, path);
+                case WRITE_KEY -> rules.writeKey(methods, path);
+                case READ_PREFIX -> rules.readRange(methods, path);
+                case WRITE_PREFIX -> rules.writeRange(methods, path);
+                case ANY_TOKEN -> rules.anyToken(methods, path);
+                case ADMIN -> rules.admin(methods, path);
+                // The filter itself reserves /internal/ for peers.
+                case PEER -> rules;
+            };
         }
-        if (path.startsWith("/v1/kv/")) {
-            return !waits(query);
-        }
-        if (path.startsWith("/internal/")) {
-            return path.endsWith("/commands");
-        }
-        return path.startsWith("/v1/txn") || (path.startsWith("/v1/batch") && !Headers.isLines(contentType));
-    }
-
-    /**
-     * Whether a read waits for a change: by the parameter as the route decodes it, and only when it waits for any time.
-     */
-    private static boolean waits(String query) {
-        // The text alone decides for nearly all requests; only a parameter with an escape needs to be decoded.
-        if (query == null || (query.indexOf('%') < 0 && !query.contains("wait"))) {
-            return false;
-        }
-        try {
-            String wait = QueryString.find(query, "wait");
-            return !wait.isEmpty() && Durations.parseMs("parameter 'wait'", wait, 0, Limits.WAIT_MS_MAX) > 0;
-        } catch (ApiException invalid) {
-            // Refused in a moment, by the route.
-            return false;
-        }
+        return rules.build();
     }
 
     private static String key(String raw) {

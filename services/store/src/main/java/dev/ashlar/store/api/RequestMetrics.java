@@ -13,7 +13,8 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import io.vertx.core.http.HttpMethod;
+
+import dev.ashlar.access.call.Kind;
 
 /**
  * The counter and the latency histogram of requests of both APIs, by API, method and outcome. Each request counts once, at the
@@ -21,41 +22,6 @@ import io.vertx.core.http.HttpMethod;
  */
 @Singleton
 public class RequestMetrics {
-    /** What a method does, in the same words for both APIs. The methods of the HTTP API have these names. */
-    public enum Kind {
-        GET,
-        PUT,
-        DELETE,
-        SCAN,
-        DELETE_RANGE,
-        TXN,
-        BATCH,
-        LOCK,
-        WATCH,
-        OTHER;
-
-        static Kind of(HttpMethod method, String path) {
-            boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-            if (path.startsWith("/v1/kv/")) {
-                return read
-                        ? GET
-                        : method.equals(HttpMethod.PUT) ? PUT : method.equals(HttpMethod.DELETE) ? DELETE : OTHER;
-            }
-            return switch (path) {
-                case "/v1/kv" -> read ? SCAN : method.equals(HttpMethod.DELETE) ? DELETE_RANGE : OTHER;
-                case "/v1/txn" -> TXN;
-                case "/v1/batch" -> BATCH;
-                case "/v1/watch" -> WATCH;
-                default -> path.startsWith("/v1/locks") ? LOCK : OTHER;
-            };
-        }
-
-        /** Whether requests are for keys and wait for no other client, so that their latency is that of the store. */
-        public boolean isShort() {
-            return this != LOCK && this != WATCH && this != OTHER;
-        }
-    }
-
     /** Outcomes, by what a client does next. */
     public enum Outcome {
         OK,
@@ -118,10 +84,10 @@ public class RequestMetrics {
     /**
      * Records a request of the HTTP API when its response begins.
      *
-     * @param isShort whether the request is meant to end soon, so that it counts for the load that the dashboard shows
+     * @param countsAsLoad whether the request is part of the {@link RecentLoad} that the dashboard shows
      */
-    public void answered(Kind kind, int status, long nanos, boolean isShort) {
-        http[kind.ordinal()].record(Outcome.of(status), nanos, isShort);
+    public void answered(Kind kind, int status, long nanos, boolean countsAsLoad) {
+        http[kind.ordinal()].record(Outcome.of(status), nanos, countsAsLoad);
     }
 
     /** The meters of one method of one API. Most outcomes never occur, so a series appears with its first request. */
@@ -144,10 +110,10 @@ public class RequestMetrics {
         }
 
         /** Records a request and its latency. */
-        public void record(Outcome outcome, long nanos, boolean isShort) {
+        public void record(Outcome outcome, long nanos, boolean countsAsLoad) {
             count(outcome);
             timer(outcome).record(nanos, TimeUnit.NANOSECONDS);
-            if (isShort) {
+            if (countsAsLoad) {
                 recent.add(reads, outcome.isFailure(), nanos);
             }
         }

@@ -13,12 +13,13 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.Access;
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.Kind;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.mvcc.Keyspaces;
-import dev.ashlar.store.api.RequestMetrics.Kind;
 import dev.ashlar.store.api.RequestMetrics.Outcome;
 import dev.ashlar.store.audit.AccessLog;
 import dev.ashlar.store.audit.KeySpan;
@@ -47,12 +48,13 @@ class RequestRecorder {
         HttpServerRequest request = routing.request();
         String path = Objects.requireNonNullElse(request.path(), "");
         long startNanos = System.nanoTime();
-        Kind kind = Kind.of(request.method(), KeyspacePath.plain(path));
-        boolean isShort =
-                kind.isShort() && (request.query() == null || !request.query().contains("wait="));
+        Kind kind = CallPath.kind(request.method().name(), KeyspacePath.plain(path));
+        boolean countsAsLoad = kind.countsAsLoad()
+                && (request.query() == null || !request.query().contains("wait="));
         routing.addHeadersEndHandler(head -> {
             if (!isInternal(request, path)) {
-                metrics.answered(kind, request.response().getStatusCode(), System.nanoTime() - startNanos, isShort);
+                metrics.answered(
+                        kind, request.response().getStatusCode(), System.nanoTime() - startNanos, countsAsLoad);
             }
         });
         if (accessLog.isOn()) {

@@ -14,13 +14,15 @@ import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.answer.UnroutedRequests;
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.store.membership.Membership;
 
 /**
  * Makes the resources of {@code quarkus-rest} respond as the other routes do. Their requests pass the recorder, the access filter
- * and the admission like all others; a path without a row in {@link AccessRoute#RULES} needs an administrator.
+ * and the admission like all others; a path without a row in {@link HttpCall} needs an administrator.
  */
 @Singleton
 public class Resources {
@@ -38,15 +40,13 @@ public class Resources {
     /**
      * Declares a path of a resource. Other methods get 405 with {@code Allow}, which the framework leaves out, and a client that
      * prefers another media type gets JSON in place of an empty 406.
-     *
-     * @param path with parameters as in {@code /v1/keyspaces/:name}
-     * @param methods separated by commas and blanks
      */
-    public void allow(Router router, String path, String methods) {
-        router.route(path).order(RouteSupport.ORDER).handler(routing -> {
+    public void allow(Router router, HttpCall call) {
+        CallPath path = CallPath.of(call);
+        router.route(path.route()).order(RouteSupport.ORDER).handler(routing -> {
             HttpServerRequest request = routing.request();
             calls.guarded(request, () -> {
-                RouteSupport.checkMethod(request, path, methods);
+                RouteSupport.checkMethod(request, path, path.template());
                 if (request.path().contains(";")) {
                     // The framework would take "a;b" for the name "a" with a matrix parameter.
                     throw new ApiException(ErrorCode.INVALID_ARGUMENT, "this path cannot contain ';'");

@@ -1,9 +1,7 @@
 package dev.ashlar.store.api;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
@@ -15,6 +13,8 @@ import io.vertx.ext.web.Router;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -44,34 +44,27 @@ public class RouteSupport {
         this.bodies = bodies;
     }
 
-    /** Registers a call that has one method. */
-    public void post(Router router, String path, Consumer<HttpServerRequest> handler) {
-        post(router, path, (request, name) -> handler.accept(request));
-    }
-
-    /** The same for a path with a part {@code :name}, which the handler gets. */
-    public void post(Router router, String path, BiConsumer<HttpServerRequest, String> handler) {
-        on(router, path, "POST", handler);
-    }
-
-    /** Registers calls with these methods, separated by commas and blanks. */
-    public void on(Router router, String path, String methods, BiConsumer<HttpServerRequest, String> handler) {
-        router.route(path).order(ORDER).handler(routing -> {
+    /** Registers the only call of a path. The handler gets the path's parameter {@code name}, or null without one. */
+    public void on(Router router, HttpCall call, BiConsumer<HttpServerRequest, String> handler) {
+        CallPath path = CallPath.of(call);
+        router.route(path.route()).order(ORDER).handler(routing -> {
             HttpServerRequest request = routing.request();
             guarded(request, () -> {
-                checkMethod(request, path, methods);
+                checkMethod(request, path, path.template());
                 handler.accept(request, routing.pathParam("name"));
             });
         });
     }
 
-    /** Throws {@code method_not_allowed} for a method that is not in a list, which is separated by commas and blanks. */
-    public static void checkMethod(HttpServerRequest request, String path, String methods) {
-        if (!List.of(methods.split(", ")).contains(request.method().name())) {
-            request.response().putHeader(HttpHeaders.ALLOW, methods);
-            throw new ApiException(
-                    ErrorCode.METHOD_NOT_ALLOWED,
-                    request.method() + " is not supported for " + path.replace(":name", "{name}"));
+    /**
+     * Sets {@code Allow} and throws {@code method_not_allowed} unless the path has a call with the request's method.
+     *
+     * @param subject names the path in the message
+     */
+    public static void checkMethod(HttpServerRequest request, CallPath path, String subject) {
+        if (!path.allows(request.method().name())) {
+            request.response().putHeader(HttpHeaders.ALLOW, path.allowHeader());
+            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not supported for " + subject);
         }
     }
 

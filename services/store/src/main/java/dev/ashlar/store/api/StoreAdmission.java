@@ -52,7 +52,11 @@ public class StoreAdmission {
         this.local = local;
         this.limits = new ConcurrencyLimits(budget, targetNanos, this::isDelayedByOthers);
         this.http = new Admission(
-                limits, budget, AccessRoute::isShort, Headers.FORWARDED.toString(), this::forwardedKeyspace);
+                limits,
+                budget,
+                ShortRequests::isShortWithoutKeyspace,
+                Headers.FORWARDED.toString(),
+                this::forwardedKeyspace);
     }
 
     /** Takes the apply times from a report of the leader. A store without a replica measures none itself. */

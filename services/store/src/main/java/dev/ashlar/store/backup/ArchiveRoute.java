@@ -22,6 +22,8 @@ import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.cluster.ArchiveStatus;
@@ -112,10 +114,10 @@ public class ArchiveRoute {
     }
 
     void register(@Observes Router router) {
-        route(router, "/v1/archive", "PUT", Set.of(CLUSTER, "from", "to", "gaps"), this::report);
-        route(router, "/v1/archive/marks/:shard", "GET", Set.of(CLUSTER, "now"), this::mark);
-        route(router, "/v1/archive/entries/:shard", "GET", Set.of(CLUSTER, "after", "until"), this::entries);
-        route(router, "/v1/archive/checkpoints/:shard", "GET", Set.of(CLUSTER), this::checkpoint);
+        route(router, HttpCall.ARCHIVE_REPORT, Set.of(CLUSTER, "from", "to", "gaps"), this::report);
+        route(router, HttpCall.ARCHIVE_MARK, Set.of(CLUSTER, "now"), this::mark);
+        route(router, HttpCall.ARCHIVE_ENTRIES, Set.of(CLUSTER, "after", "until"), this::entries);
+        route(router, HttpCall.ARCHIVE_CHECKPOINT, Set.of(CLUSTER), this::checkpoint);
     }
 
     @PreDestroy
@@ -125,15 +127,12 @@ public class ArchiveRoute {
     }
 
     private void route(
-            Router router,
-            String path,
-            String method,
-            Set<String> parameters,
-            BiConsumer<RoutingContext, QueryString> handler) {
-        router.route(path).order(RouteSupport.ORDER).handler(routing -> {
+            Router router, HttpCall call, Set<String> parameters, BiConsumer<RoutingContext, QueryString> handler) {
+        CallPath path = CallPath.of(call);
+        router.route(path.route()).order(RouteSupport.ORDER).handler(routing -> {
             HttpServerRequest request = routing.request();
             try {
-                RouteSupport.checkMethod(request, path.replace(":shard", "{shard}"), method);
+                RouteSupport.checkMethod(request, path, path.template());
                 QueryString query = QueryString.parse(request.query(), parameters);
                 checkCluster(query.text(CLUSTER));
                 request.response().putHeader(Headers.SERVED_BY, membership.name());

@@ -20,6 +20,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 import dev.ashlar.access.answer.ProblemAnswer;
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.backup.BackupHeader;
 import dev.ashlar.common.backup.BackupWriter;
@@ -79,7 +80,7 @@ public class BackupRoute {
     }
 
     void register(@Observes Router router) {
-        router.route("/v1/backup").handler(routing -> {
+        router.route(HttpCall.BACKUP.path()).handler(routing -> {
             Actor actor = audit.actor(routing.request());
             checked(
                     routing,

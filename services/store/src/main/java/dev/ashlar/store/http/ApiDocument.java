@@ -15,6 +15,9 @@ import org.eclipse.microprofile.openapi.models.parameters.Parameter;
 import org.eclipse.microprofile.openapi.models.responses.APIResponse;
 import org.eclipse.microprofile.openapi.models.responses.APIResponses;
 
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
+import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.KeyspacePath;
 
 /**
@@ -33,7 +36,10 @@ public class ApiDocument implements OASFilter {
 
     private static final Map<String, String> OF_A_KEYSPACE = Map.of("409", "conflict");
 
-    private static final List<String> FOR_KEYS = List.of("/v1/kv/{key}", "/v1/kv", "/v1/batch", "/v1/txn", "/v1/watch");
+    private static final List<String> FOR_KEYS = CallPath.all().stream()
+            .filter(path -> path.inKeyspace() == InKeyspace.ALSO)
+            .map(CallPath::template)
+            .toList();
 
     @Override
     public Operation filterOperation(Operation operation) {
@@ -52,7 +58,7 @@ public class ApiDocument implements OASFilter {
             document.getPaths().addPathItem(KeyspacePath.in("{name}", path), named);
         }
         Operation put = document.getPaths()
-                .getPathItem(KeyspacePath.in("{name}", "/v1/kv/{key}"))
+                .getPathItem(KeyspacePath.in("{name}", HttpCall.PUT_KEY.path()))
                 .getPUT();
         put.addParameter(OASFactory.createParameter().ref("lease"))
                 .responses(with(put.getResponses(), Map.of("404", "notFound")));

@@ -22,6 +22,7 @@ import org.eclipse.microprofile.openapi.annotations.parameters.Parameter;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.cluster.ArchiveStatus;
 import dev.ashlar.common.cluster.ClusterSummary;
 import dev.ashlar.common.cluster.ClusterView;
@@ -69,7 +70,7 @@ public class ClusterResource {
     }
 
     static void register(@Observes Router router, Resources resources) {
-        resources.allow(router, "/v1/cluster", "GET, HEAD");
+        resources.allow(router, HttpCall.CLUSTER);
     }
 
     @GET

@@ -2,7 +2,6 @@ package dev.ashlar.store.http;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
@@ -16,6 +15,10 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.Access;
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
+import dev.ashlar.access.call.HttpCall.AdmissionClass;
+import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.load.ConnectionMemory;
@@ -23,10 +26,10 @@ import dev.ashlar.common.admission.Load;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.mvcc.Keyspaces;
-import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Headers;
 import dev.ashlar.store.api.KeyspaceDirectory;
 import dev.ashlar.store.api.RouteSupport;
+import dev.ashlar.store.api.ShortRequests;
 import dev.ashlar.store.api.StoreStart;
 import dev.ashlar.store.kv.command.KeyspaceRef;
 import dev.ashlar.store.kv.row.KeyTableStatus;
@@ -70,7 +73,7 @@ public class KeyScopes {
     void register(@Observes Router router) {
         router.route().order(RouteSupport.ORDER).handler(routing -> {
             if (KeyspacePath.of(routing.request().path())
-                    .filter(path -> path.plain().startsWith("/v1/locks"))
+                    .filter(path -> CallPath.at(path.plain()).inKeyspace() == InKeyspace.REFUSED)
                     .isPresent()) {
                 calls.fail(routing.request(), KeyspaceRef.noLocks());
             } else {
@@ -79,16 +82,13 @@ public class KeyScopes {
         });
     }
 
-    /**
-     * Registers a call, such as {@code /v1/txn}, at its own path and in every keyspace.
-     *
-     * @param methods the methods of this handler, separated by commas and blanks
-     * @param allowed all methods of the path. Those that are not in {@code methods} are left to another handler
-     */
-    public void on(Router router, String path, String methods, String allowed, Handler handler) {
-        Set<String> own = Set.of(methods.split(", "));
+    /** Registers a call at its own path and in every keyspace. Other calls of the same path are left to their handlers. */
+    public void on(Router router, HttpCall call, Handler handler) {
+        CallPath path = CallPath.of(call);
+        String route = path.route();
+        List<String> own = call.methods();
         for (boolean isNamed : List.of(false, true)) {
-            router.route(isNamed ? KeyspacePath.in(":name", path) : path)
+            router.route(isNamed ? KeyspacePath.in(":name", route) : route)
                     .order(RouteSupport.ORDER)
                     .handler(routing -> {
                         HttpServerRequest request = routing.request();
@@ -100,17 +100,12 @@ public class KeyScopes {
                                         : Optional.empty();
                                 enter(request, named, scope -> handler.handle(routing, scope));
                             } else {
-                                RouteSupport.checkMethod(request, path, allowed);
+                                RouteSupport.checkMethod(request, path, route);
                                 routing.next();
                             }
                         });
                     });
         }
-    }
-
-    /** Registers the only handler of a call. */
-    public void on(Router router, String path, String methods, Handler handler) {
-        on(router, path, methods, methods, handler);
     }
 
     /** Runs a route in the scope of a request, now or when its keyspace is found. Throws, or responds with a refusal. */
@@ -165,11 +160,12 @@ public class KeyScopes {
         if (isForwardedRead(request, path)) {
             return; // The store that the client called has counted it.
         }
-        if (LeaseRoute.isRenewal(path.plain())) {
-            return; // Renewals have limits of their own, so that other requests cannot end a lease.
+        AdmissionClass admission = CallPath.nearest(path.plain()).admission();
+        if (admission == AdmissionClass.RENEWAL) {
+            return;
         }
-        boolean isShort = path.plain().startsWith(LeaseRoute.PATH)
-                || AccessRoute.isShort(path.plain(), request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
+        boolean isShort =
+                ShortRequests.isShort(admission, request.query(), request.getHeader(HttpHeaders.CONTENT_TYPE));
         Optional<Runnable> end = isShort ? load.tryHttpRequest(memory::latencyNanos) : load.tryHttpStream();
         memory.atEnd(end.orElseThrow(() -> overloaded(path.keyspace())));
     }

@@ -16,6 +16,8 @@ import io.vertx.ext.web.RoutingContext;
 import org.jboss.logging.Logger;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.access.load.Admission;
 import dev.ashlar.common.Limits;
@@ -28,6 +30,7 @@ import dev.ashlar.store.api.AccessRoute;
 import dev.ashlar.store.api.Bodies;
 import dev.ashlar.store.api.BodyReader;
 import dev.ashlar.store.api.Fences;
+import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.RequestDeadlines;
 import dev.ashlar.store.kv.command.KvCommand;
 import dev.ashlar.store.kv.command.Precondition;
@@ -50,7 +53,8 @@ import dev.ashlar.store.watch.KeyspaceWatches;
 @Singleton
 public class KvRoute {
     private static final Logger LOG = Logger.getLogger(KvRoute.class);
-    static final String PREFIX = "/v1/kv/";
+    private static final CallPath PATH = CallPath.of(HttpCall.GET_KEY);
+    static final String PREFIX = PATH.prefix();
     private static final Set<String> PUT_PARAMETERS = Set.of("ttl", "lease");
 
     private final Vertx vertx;
@@ -119,10 +123,7 @@ public class KvRoute {
     private void dispatch(HttpServerRequest request, Optional<KeyspacePath> named, String path) {
         HttpMethod method = request.method();
         boolean read = method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
-        if (!read && !method.equals(HttpMethod.PUT) && !method.equals(HttpMethod.DELETE)) {
-            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, PUT, DELETE");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, method + " is not supported for a key");
-        }
+        RouteSupport.checkMethod(request, PATH, "a key");
         String key = key(path);
         scopes.enter(request, named, scope -> serve(request, scope, key, read));
     }

@@ -15,6 +15,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.call.Method;
@@ -35,11 +36,6 @@ import dev.ashlar.store.replica.Replicas;
 /** {@code /v1/keyspaces/{name}/leases}: grants, renews, reads and revokes the leases that etcd's API has in that keyspace. */
 @Singleton
 public class LeaseRoute {
-    static final String PATH = "/v1/leases";
-
-    private static final String ONE = PATH + "/:id";
-    private static final String RENEW = "/renew";
-    private static final String METHODS_OF_ONE = "GET, HEAD, DELETE";
     private static final int BODY_BYTES_MAX = 1 << 10;
     private static final int LISTED_KEYS_MAX = 1_000;
     private static final long TTL_MS_DEFAULT = 30_000;
@@ -57,15 +53,10 @@ public class LeaseRoute {
     }
 
     void register(@Observes Router router) {
-        scopes.on(router, PATH, "POST", this::grant);
-        scopes.on(router, ONE + RENEW, "POST", this::renew);
-        scopes.on(router, ONE, "GET, HEAD", METHODS_OF_ONE, this::read);
-        scopes.on(router, ONE, "DELETE", METHODS_OF_ONE, this::revoke);
-    }
-
-    /** @param path without its keyspace */
-    static boolean isRenewal(String path) {
-        return path.startsWith(PATH) && path.endsWith(RENEW);
+        scopes.on(router, HttpCall.GRANT_LEASE, this::grant);
+        scopes.on(router, HttpCall.RENEW_LEASE, this::renew);
+        scopes.on(router, HttpCall.GET_LEASE, this::read);
+        scopes.on(router, HttpCall.REVOKE_LEASE, this::revoke);
     }
 
     private void grant(RoutingContext routing, KeyScope scope) {

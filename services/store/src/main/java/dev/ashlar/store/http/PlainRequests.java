@@ -15,6 +15,7 @@ import io.vertx.ext.web.Router;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 import dev.ashlar.access.answer.CacheHeaders;
+import dev.ashlar.access.call.Kind;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.load.ConnectionGuard;
 import dev.ashlar.access.load.ConnectionMemory;
@@ -210,7 +211,7 @@ class PlainRequests implements Shortcut.Taker {
             Headers.valueType(head, item.contentType());
             head.append("\r\ncontent-length: ").append(item.value().length).append("\r\n\r\n");
             answered.increment();
-            metrics.answered(RequestMetrics.Kind.GET, 200, end(), true);
+            metrics.answered(Kind.GET, 200, end(), true);
             reply.answer(head, item.value());
         }
 

@@ -7,8 +7,8 @@ import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
 import org.junit.jupiter.api.Test;
 
+import dev.ashlar.access.call.Kind;
 import dev.ashlar.common.cluster.StoreLoad;
-import dev.ashlar.store.api.RequestMetrics.Kind;
 import dev.ashlar.store.api.RequestMetrics.MethodMeters;
 import dev.ashlar.store.api.RequestMetrics.Outcome;
 

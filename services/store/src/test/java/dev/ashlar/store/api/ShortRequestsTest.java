@@ -2,47 +2,50 @@ package dev.ashlar.store.api;
 
 import org.junit.jupiter.api.Test;
 
+import static dev.ashlar.store.api.ShortRequests.isShortWithoutKeyspace;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which requests take a place under the limit of concurrency. */
+/** Which requests hold a slot of the concurrency limit. */
 class ShortRequestsTest {
     @Test
     void whatEndsSoonTakesAPlace() {
-        assertThat(AccessRoute.isShort("/v1/kv/a", null, null)).isTrue();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "ttl=1s", "text/plain")).isTrue();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "wait=0s", null))
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", null, null)).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "ttl=1s", "text/plain")).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "wait=0s", null))
                 .as("waits for no time")
                 .isTrue();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "wait=", null)).isTrue();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "wait=1s&wait=1s", null))
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "wait=", null)).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "wait=1s&wait=1s", null))
                 .as("is refused")
                 .isTrue();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "ttl=await", null)).isTrue();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "await=30s", null))
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "ttl=await", null)).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "await=30s", null))
                 .as("another parameter")
                 .isTrue();
-        assertThat(AccessRoute.isShort("/internal/v1/shards/0/commands", null, null))
+        assertThat(isShortWithoutKeyspace("/internal/v1/shards/0/commands", null, null))
                 .isTrue();
-        assertThat(AccessRoute.isShort("/v1/txn", null, null)).isTrue();
-        assertThat(AccessRoute.isShort("/v1/txn/", null, "application/json")).isTrue();
-        assertThat(AccessRoute.isShort("/v1/batch", null, null)).isTrue();
-        assertThat(AccessRoute.isShort("/v1/batch", null, "application/json")).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/txn", null, null)).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/txn/", null, "application/json")).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/batch", null, null)).isTrue();
+        assertThat(isShortWithoutKeyspace("/v1/batch", null, "application/json"))
+                .isTrue();
     }
 
     @Test
     void whatLastsTakesNone() {
-        assertThat(AccessRoute.isShort("/v1/kv/a", "wait=30s", null)).isFalse();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "w%61it=30s", null))
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "wait=30s", null)).isFalse();
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "w%61it=30s", null))
                 .as("the same parameter")
                 .isFalse();
-        assertThat(AccessRoute.isShort("/v1/kv/a", "consistency=stale&wait=1ms", null))
+        assertThat(isShortWithoutKeyspace("/v1/kv/a", "consistency=stale&wait=1ms", null))
                 .isFalse();
-        assertThat(AccessRoute.isShort("/v1/kv", "prefix=a", null)).isFalse();
-        assertThat(AccessRoute.isShort("/v1/batch", null, "application/x-ndjson"))
+        assertThat(isShortWithoutKeyspace("/v1/kv", "prefix=a", null)).isFalse();
+        assertThat(isShortWithoutKeyspace("/v1/batch", null, "application/x-ndjson"))
                 .isFalse();
-        assertThat(AccessRoute.isShort("/v1/watch", null, null)).isFalse();
-        assertThat(AccessRoute.isShort("/v1/locks/a", null, null)).isFalse();
-        assertThat(AccessRoute.isShort("/internal/v1/etcd/RANGE", null, null)).isFalse();
-        assertThat(AccessRoute.isShort(null, null, null)).isFalse();
+        assertThat(isShortWithoutKeyspace("/v1/watch", null, null)).isFalse();
+        assertThat(isShortWithoutKeyspace("/v1/locks/a", null, null)).isFalse();
+        assertThat(isShortWithoutKeyspace("/internal/v1/etcd/RANGE", null, null))
+                .isFalse();
+        assertThat(isShortWithoutKeyspace(null, null, null)).isFalse();
     }
 }

@@ -2,6 +2,10 @@ package dev.ashlar.access.filter;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall.InKeyspace;
 
 /**
  * A path of a call for keys that names its keyspace, such as {@code /v1/keyspaces/team-a/kv/x}. The access filter and the routes
@@ -13,7 +17,11 @@ import java.util.Set;
 public record KeyspacePath(String keyspace, String plain) {
     public static final String PREFIX = "/v1/keyspaces/";
 
-    private static final Set<String> CALLS = Set.of("kv", "txn", "batch", "watch", "history", "locks", "leases");
+    /** The segments that may follow the name of a keyspace, such as {@code kv}. */
+    private static final Set<String> CALLS = CallPath.all().stream()
+            .filter(path -> path.inKeyspace() != InKeyspace.NO)
+            .map(path -> path.template().split("/", -1)[2])
+            .collect(Collectors.toUnmodifiableSet());
 
     /** Empty for any other path, and for null. */
     public static Optional<KeyspacePath> of(String path) {

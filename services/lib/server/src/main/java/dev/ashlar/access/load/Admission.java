@@ -10,6 +10,9 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall.AdmissionClass;
+import dev.ashlar.access.call.HttpCall.InKeyspace;
 import dev.ashlar.access.filter.AccessFilter;
 import dev.ashlar.access.filter.KeyspacePath;
 import dev.ashlar.common.admission.ConcurrencyLimit;
@@ -81,8 +84,7 @@ public final class Admission {
         ConcurrencyLimit limit = limits.of(keyspace.orElse(0));
         memory.begin(request.response(), ofPeer ? peers : budget.defaultAccount(), ofPeer);
         if (!counts.test(request)) {
-            boolean mayBeLarge = KeyspacePath.plain(path).equals("/v1/history") || path.equals("/v1/locks");
-            if (mayBeLarge && !memory.account().hasRoom(Resource.RESPONSE_BYTES)) {
+            if (mayBeLarge(path) && !memory.account().hasRoom(Resource.RESPONSE_BYTES)) {
                 refuse(routing, MemoryWait.refusal());
             } else {
                 routing.next();
@@ -98,6 +100,13 @@ public final class Admission {
                             "more requests are in flight than this process can serve in time. Nothing was changed",
                             RETRY_AFTER_MS));
         }
+    }
+
+    private static boolean mayBeLarge(String path) {
+        String plain = KeyspacePath.plain(path);
+        CallPath call = CallPath.at(plain);
+        return call.admission() == AdmissionClass.LARGE
+                && (call.inKeyspace() != InKeyspace.REFUSED || plain.equals(path));
     }
 
     private void refuse(RoutingContext routing, ApiException problem) {

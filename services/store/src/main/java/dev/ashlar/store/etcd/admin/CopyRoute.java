@@ -16,6 +16,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.protobuf.KeyspaceSetup;
@@ -43,7 +44,6 @@ import dev.ashlar.store.replica.Replicas;
  */
 @Singleton
 class CopyRoute {
-    private static final String PATH = "/v1/keyspaces/:name/copy";
     /** The command around the step must fit into a request to the leader. */
     private static final int BODY_BYTES_MAX = EtcdRoute.BYTES_MAX - 64;
 
@@ -77,7 +77,7 @@ class CopyRoute {
     }
 
     void register(@Observes Router router) {
-        calls.post(router, PATH, this::handle);
+        calls.on(router, HttpCall.COPY_KEYSPACE, this::handle);
     }
 
     private void handle(HttpServerRequest request, String keyspace) {

@@ -35,6 +35,7 @@ import org.eclipse.microprofile.openapi.annotations.responses.APIResponse;
 import org.eclipse.microprofile.openapi.annotations.tags.Tag;
 
 import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.etcd.proto.KeyspaceCommand;
@@ -140,9 +141,9 @@ public class KeyspacesResource {
     }
 
     static void register(@Observes Router router, Resources resources) {
-        resources.allow(router, "/v1/keyspaces", "GET, HEAD");
-        resources.allow(router, "/v1/keyspaces/:name", "PUT, DELETE");
-        resources.allow(router, "/v1/keyspaces/:name/compact", "POST");
+        resources.allow(router, HttpCall.LIST_KEYSPACES);
+        resources.allow(router, HttpCall.CHANGE_KEYSPACE);
+        resources.allow(router, HttpCall.COMPACT_KEYSPACE);
     }
 
     @GET

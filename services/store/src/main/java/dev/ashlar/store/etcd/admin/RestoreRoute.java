@@ -21,6 +21,7 @@ import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.audit.Actor;
 import dev.ashlar.access.audit.LogLine;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.backup.KeyOutcome;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -48,7 +49,6 @@ import dev.ashlar.store.etcd.local.Permissions;
  */
 @Singleton
 class RestoreRoute {
-    private static final String PATH = "/v1/keyspaces/:name/rows";
     private static final int BACKUP_CHARS_MAX = 100;
     private static final int ANY_NUMBER = -1;
 
@@ -76,7 +76,7 @@ class RestoreRoute {
     }
 
     void register(@Observes Router router) {
-        calls.post(router, PATH, this::handle);
+        calls.on(router, HttpCall.RESTORE_ROWS, this::handle);
     }
 
     private void handle(HttpServerRequest request, String keyspace) {

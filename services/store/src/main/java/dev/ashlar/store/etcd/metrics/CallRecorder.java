@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.Kind;
 import dev.ashlar.etcd.call.Backend;
 import dev.ashlar.etcd.call.Method;
 import dev.ashlar.etcd.proto.AuthRow;
@@ -21,7 +22,6 @@ import dev.ashlar.etcd.server.Call;
 import dev.ashlar.etcd.server.CallListener;
 import dev.ashlar.mvcc.EtcdError;
 import dev.ashlar.store.api.RequestMetrics;
-import dev.ashlar.store.api.RequestMetrics.Kind;
 import dev.ashlar.store.api.RequestMetrics.MethodMeters;
 import dev.ashlar.store.api.RequestMetrics.Outcome;
 import dev.ashlar.store.audit.AccessLog;
@@ -71,7 +71,7 @@ public class CallRecorder implements CallListener {
     /** Creates the series of the calls for keys. */
     public void start() {
         Arrays.stream(Method.values())
-                .filter(method -> kind(method).isShort())
+                .filter(method -> kind(method).countsAsLoad())
                 .forEach(method -> byMethod[method.ordinal()].startAtZero());
     }
 
@@ -100,7 +100,9 @@ public class CallRecorder implements CallListener {
         boolean isStream = method.by() == Method.By.STREAM;
         return switch (error.get()) {
             case CANCELED, DEADLINE_EXCEEDED ->
-                kind(method).isShort() && !isStream && nanos >= PATIENCE_NANOS ? Outcome.UNKNOWN : Outcome.CANCELED;
+                kind(method).countsAsLoad() && !isStream && nanos >= PATIENCE_NANOS
+                        ? Outcome.UNKNOWN
+                        : Outcome.CANCELED;
             // A planned stop ends all streams, and their clients go on at another store.
             case STOPPING -> isStream ? Outcome.CANCELED : Outcome.UNAVAILABLE;
             case TIMEOUT -> Outcome.UNKNOWN;
@@ -162,7 +164,7 @@ public class CallRecorder implements CallListener {
         if (method.by() == Method.By.STREAM) {
             byMethod[method.ordinal()].count(outcome);
         } else {
-            byMethod[method.ordinal()].record(outcome, nanos, kind(method).isShort());
+            byMethod[method.ordinal()].record(outcome, nanos, kind(method).countsAsLoad());
         }
         if (call.keyspace().isPresent()) {
             stats(call.keyspace().orElseThrow()).ended(method, error, nanos);

@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.common.Limits;
@@ -85,7 +86,7 @@ public class BatchRoute {
     }
 
     void register(@Observes Router router) {
-        scopes.on(router, "/v1/batch", "POST", (routing, scope) -> handle(routing.request(), scope));
+        scopes.on(router, HttpCall.BATCH, (routing, scope) -> handle(routing.request(), scope));
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {

@@ -8,11 +8,12 @@ import jakarta.inject.Singleton;
 
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.key.ShardHash;
@@ -47,7 +48,7 @@ import dev.ashlar.store.watch.Listener;
  */
 @Singleton
 public class LockRoute {
-    private static final String PREFIX = "/v1/locks/";
+    private static final CallPath PATH = CallPath.of(HttpCall.GET_LOCK);
     private static final String NOBODY = "nobody holds the lock";
     private static final int BODY_BYTES_MAX = 4_096;
     private static final long RETRY_MS = 300;
@@ -83,17 +84,14 @@ public class LockRoute {
     }
 
     void register(@Observes Router router) {
-        calls.under(router, PREFIX, this::handle);
+        calls.under(router, PATH.prefix(), this::handle);
     }
 
     private void handle(HttpServerRequest request, String name) {
         boolean acquire = request.method().equals(HttpMethod.POST);
         boolean read =
                 request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
-        if (!acquire && !read && !request.method().equals(HttpMethod.DELETE)) {
-            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD, POST, DELETE");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not supported for a lock");
-        }
+        RouteSupport.checkMethod(request, PATH, "a lock");
         boolean release = !acquire && !read;
         QueryString query = QueryString.parse(request.query(), release ? Set.of("owner") : Set.of());
         int shard = ShardHash.shardOf(name, calls.shards(map));

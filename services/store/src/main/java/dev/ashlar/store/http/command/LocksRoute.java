@@ -8,14 +8,12 @@ import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.call.CallPath;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
-import dev.ashlar.common.error.ApiException;
-import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.RouteSupport;
 import dev.ashlar.store.forward.command.CommandCall;
@@ -27,7 +25,7 @@ import dev.ashlar.store.membership.ClusterMap;
 /** {@code GET /v1/locks}: the locks that are held, of all shards, in the order of their names. */
 @Singleton
 public class LocksRoute {
-    private static final String PATH = "/v1/locks";
+    private static final CallPath PATH = CallPath.of(HttpCall.LIST_LOCKS);
 
     private final ClusterMap map;
     private final Commands commands;
@@ -41,9 +39,9 @@ public class LocksRoute {
     }
 
     void register(@Observes Router router) {
-        router.route(PATH).order(RouteSupport.ORDER).handler(routing -> {
+        router.route(PATH.route()).order(RouteSupport.ORDER).handler(routing -> {
             HttpServerRequest request = routing.request();
-            if (request.path().equals(PATH)) {
+            if (request.path().equals(PATH.template())) {
                 calls.guarded(request, () -> handle(request));
             } else {
                 // Behind a slash stands the name of a lock, here an empty one.
@@ -53,10 +51,7 @@ public class LocksRoute {
     }
 
     private void handle(HttpServerRequest request) {
-        if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
-            request.response().putHeader(HttpHeaders.ALLOW, "GET, HEAD");
-            throw new ApiException(ErrorCode.METHOD_NOT_ALLOWED, request.method() + " is not supported for " + PATH);
-        }
+        RouteSupport.checkMethod(request, PATH, PATH.template());
         QueryString query = QueryString.parse(request.query(), Set.of("prefix", "limit"));
         int max = query.number("limit", 1, Limits.LOCKS_LISTED_MAX, Limits.LOCKS_LISTED_MAX);
         KvCommand.FindLocks question = new KvCommand.FindLocks(query.text("prefix"), max);

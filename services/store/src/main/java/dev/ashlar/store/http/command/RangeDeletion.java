@@ -10,6 +10,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
 import dev.ashlar.common.query.QueryString;
@@ -50,8 +51,7 @@ public class RangeDeletion {
     }
 
     void register(@Observes Router router) {
-        scopes.on(
-                router, "/v1/kv", "DELETE", "GET, HEAD, DELETE", (routing, scope) -> handle(routing.request(), scope));
+        scopes.on(router, HttpCall.DELETE_RANGE, (routing, scope) -> handle(routing.request(), scope));
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {

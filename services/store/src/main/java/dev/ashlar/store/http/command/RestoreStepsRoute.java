@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
 import dev.ashlar.access.audit.Actor;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.query.QueryString;
 import dev.ashlar.store.api.RouteSupport;
@@ -48,8 +49,8 @@ public class RestoreStepsRoute {
     }
 
     void register(@Observes Router router) {
-        calls.post(router, "/v1/revision", this::raise);
-        calls.on(router, "/v1/restore", "PUT, POST", (request, name) -> close(request));
+        calls.on(router, HttpCall.RAISE_REVISION, (request, name) -> raise(request));
+        calls.on(router, HttpCall.CLOSE_OR_OPEN_KEYS, (request, name) -> close(request));
     }
 
     private void raise(HttpServerRequest request) {

@@ -9,6 +9,7 @@ import jakarta.inject.Singleton;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.filter.Permission;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
@@ -62,7 +63,7 @@ public class TxnRoute {
     }
 
     void register(@Observes Router router) {
-        scopes.on(router, "/v1/txn", "POST", (routing, scope) -> handle(routing.request(), scope));
+        scopes.on(router, HttpCall.TXN, (routing, scope) -> handle(routing.request(), scope));
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {

@@ -12,6 +12,7 @@ import jakarta.inject.Singleton;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -30,7 +31,6 @@ import dev.ashlar.store.kv.row.Keys;
  */
 @Singleton
 public class KeyHistoryRoute {
-    private static final String PATH = "/v1/history";
     private static final int CHANGES_DEFAULT = 20;
     private static final long VALUE_BYTES_MAX = 2 << 20;
 
@@ -49,7 +49,7 @@ public class KeyHistoryRoute {
     }
 
     void register(@Observes Router router) {
-        scopes.on(router, PATH, "GET, HEAD", (routing, scope) -> handle(routing.request(), scope));
+        scopes.on(router, HttpCall.HISTORY, (routing, scope) -> handle(routing.request(), scope));
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {

@@ -28,6 +28,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 
 import dev.ashlar.access.answer.ProblemAnswer;
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.access.load.ConnectionMemory;
 import dev.ashlar.access.load.MemoryWait;
 import dev.ashlar.common.Limits;
@@ -101,7 +102,7 @@ public class ScanRoute {
     }
 
     void register(@Observes Router router) {
-        scopes.on(router, "/v1/kv", "GET, HEAD", "GET, HEAD, DELETE", this::scan);
+        scopes.on(router, HttpCall.SCAN, this::scan);
         router.route("/internal/v1/shards/:shard/scan").handler(routing -> checked(routing, this::shardPage));
         router.route("/internal/v1/keyspaces/:number/scan").handler(routing -> checked(routing, this::keyspacePage));
     }

@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.impl.ContextInternal;
 import io.vertx.ext.web.Router;
 
+import dev.ashlar.access.call.HttpCall;
 import dev.ashlar.common.Limits;
 import dev.ashlar.common.error.ApiException;
 import dev.ashlar.common.error.ErrorCode;
@@ -52,7 +53,6 @@ import dev.ashlar.store.watch.Sink;
 public class WatchRoute {
     private static final Set<String> PARAMETERS = Set.of("prefix", "key", "from", "keys_only");
     private static final String LAST_EVENT_ID = "Last-Event-ID";
-    private static final String PATH = "/v1/watch";
     private static final long RECHECK_MS = 10_000;
     /** How long a client may take to read its last event; then its connection is closed, for what it has not taken. */
     private static final long LAST_EVENT_MS = 30_000;
@@ -95,7 +95,7 @@ public class WatchRoute {
     }
 
     void register(@Observes Router router) {
-        scopes.on(router, PATH, "GET, HEAD", (routing, scope) -> handle(routing.request(), scope));
+        scopes.on(router, HttpCall.WATCH, (routing, scope) -> handle(routing.request(), scope));
     }
 
     private void handle(HttpServerRequest request, KeyScope scope) {
@@ -194,7 +194,7 @@ public class WatchRoute {
         }
 
         private void recheck() {
-            access.refusalNow(request, scope.path(PATH)).ifPresent(this::refused);
+            access.refusalNow(request, scope.path(HttpCall.WATCH.path())).ifPresent(this::refused);
         }
 
         private void refused(ApiException why) {

@@ -1,0 +1,126 @@
+package dev.ashlar.access.call;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+import dev.ashlar.access.call.HttpCall.AdmissionClass;
+import dev.ashlar.access.call.HttpCall.InKeyspace;
+
+/**
+ * The rows of {@link HttpCall} that share a path, and the lookup of a request's path among them. All paths here are without a
+ * keyspace, and a parameter matches any text, slashes included. Immutable; a lookup allocates nothing.
+ */
+public final class CallPath {
+    private static final CallPath UNKNOWN = new CallPath("", List.of());
+    private static final CallPath[] ALL = Arrays.stream(HttpCall.values())
+            .collect(Collectors.groupingBy(HttpCall::path, LinkedHashMap::new, Collectors.toList()))
+            .entrySet()
+            .stream()
+            .map(rows -> new CallPath(rows.getKey(), rows.getValue()))
+            .toArray(CallPath[]::new);
+
+    private final String template;
+    private final boolean hasParameter;
+    private final String prefix;
+    private final String suffix;
+    private final Map<String, Kind> kindByMethod = new LinkedHashMap<>();
+    private final Kind kindOfOtherMethods;
+    private final AdmissionClass admission;
+    private final InKeyspace inKeyspace;
+
+    private CallPath(String template, List<HttpCall> calls) {
+        this.template = template;
+        this.hasParameter = template.contains("{");
+        this.prefix = hasParameter ? template.substring(0, template.indexOf('{')) : template;
+        this.suffix = hasParameter ? template.substring(template.lastIndexOf('}') + 1) : "";
+        calls.forEach(call -> call.methods().forEach(method -> kindByMethod.put(method, call.kind())));
+        List<Kind> kinds = kindByMethod.values().stream().distinct().toList();
+        this.kindOfOtherMethods = kinds.size() == 1 ? kinds.getFirst() : Kind.OTHER;
+        this.admission =
+                calls.isEmpty() ? AdmissionClass.LONG : calls.getFirst().admission();
+        this.inKeyspace = calls.isEmpty() ? InKeyspace.NO : calls.getFirst().inKeyspace();
+    }
+
+    /** All paths, in the order of the table. */
+    public static List<CallPath> all() {
+        return List.of(ALL);
+    }
+
+    public static CallPath of(HttpCall call) {
+        return Arrays.stream(ALL)
+                .filter(path -> path.template.equals(call.path()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The entry for a request's path. An unknown path gets an entry without methods, which is long and in no keyspace. */
+    public static CallPath at(String path) {
+        for (CallPath known : ALL) {
+            if (known.hasParameter
+                    ? path.startsWith(known.prefix) && path.endsWith(known.suffix)
+                    : path.equals(known.template)) {
+                return known;
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /** As {@link #at}, but an unknown path gets the entry that it begins with, since the router also serves {@code /v1/txn/}. */
+    public static CallPath nearest(String path) {
+        CallPath exact = at(path);
+        if (exact != UNKNOWN) {
+            return exact;
+        }
+        for (CallPath known : ALL) {
+            if (path.startsWith(known.template)) {
+                return known;
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /** The metric of a request. An unsupported method counts as the path's calls do, if they all have one kind. */
+    public static Kind kind(String method, String path) {
+        CallPath known = at(path);
+        if (known == UNKNOWN) {
+            // Released metrics count unknown paths such as /v1/locksmith as locks.
+            return path.startsWith(HttpCall.LIST_LOCKS.path()) ? Kind.LOCK : Kind.OTHER;
+        }
+        return known.kindByMethod.getOrDefault(method, known.kindOfOtherMethods);
+    }
+
+    /** The path as OpenAPI writes it: {@code /v1/leases/{id}}. */
+    public String template() {
+        return template;
+    }
+
+    /** The path as the Vert.x router writes it: {@code /v1/leases/:id}. */
+    public String route() {
+        return template.replace('{', ':').replace("}", "");
+    }
+
+    /** The path up to its first parameter. */
+    public String prefix() {
+        return prefix;
+    }
+
+    public boolean allows(String method) {
+        return kindByMethod.containsKey(method);
+    }
+
+    /** The value of the {@code Allow} header. */
+    public String allowHeader() {
+        return String.join(", ", kindByMethod.keySet());
+    }
+
+    public AdmissionClass admission() {
+        return admission;
+    }
+
+    public InKeyspace inKeyspace() {
+        return inKeyspace;
+    }
+}

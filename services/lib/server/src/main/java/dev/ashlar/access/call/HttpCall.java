@@ -1,0 +1,147 @@
+package dev.ashlar.access.call;
+
+import java.util.List;
+
+import static dev.ashlar.access.call.HttpCall.AdmissionClass.LARGE;
+import static dev.ashlar.access.call.HttpCall.AdmissionClass.LONG;
+import static dev.ashlar.access.call.HttpCall.AdmissionClass.RENEWAL;
+import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT;
+import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_STREAMED;
+import static dev.ashlar.access.call.HttpCall.AdmissionClass.SHORT_UNLESS_WAITING;
+
+/**
+ * The calls of the store's HTTP API: methods, path, permission, metric, admission class, and whether the call exists in a
+ * keyspace. Routes, access rules, metrics and admission control are derived from these rows.
+ *
+ * <p>The first matching path decides, so a specific path precedes a general one, and frequent calls come first. Rows with the
+ * same path have the same admission class and keyspace column; see {@link CallPath}.
+ */
+public enum HttpCall {
+    GET_KEY("GET HEAD", "/v1/kv/{key}", Needs.READ_KEY, Kind.GET, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
+    PUT_KEY("PUT", "/v1/kv/{key}", Needs.WRITE_KEY, Kind.PUT, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
+    DELETE_KEY("DELETE", "/v1/kv/{key}", Needs.WRITE_KEY, Kind.DELETE, SHORT_UNLESS_WAITING, InKeyspace.ALSO),
+
+    /** A message of forwarded commands counts as one request. */
+    FORWARDED_COMMANDS("POST", "/internal/{shard}/commands", Needs.PEER, Kind.OTHER, SHORT, InKeyspace.NO),
+    /** All other calls between processes. Their routes declare their own paths. */
+    INTERNAL("GET HEAD POST PUT DELETE", "/internal/{call}", Needs.PEER, Kind.OTHER, LONG, InKeyspace.NO),
+
+    SCAN("GET HEAD", "/v1/kv", Needs.READ_PREFIX, Kind.SCAN, LONG, InKeyspace.ALSO),
+    DELETE_RANGE("DELETE", "/v1/kv", Needs.WRITE_PREFIX, Kind.DELETE_RANGE, LONG, InKeyspace.ALSO),
+    BATCH("POST", "/v1/batch", Needs.ANY_TOKEN, Kind.BATCH, SHORT_UNLESS_STREAMED, InKeyspace.ALSO),
+    TXN("POST", "/v1/txn", Needs.ANY_TOKEN, Kind.TXN, SHORT, InKeyspace.ALSO),
+    WATCH("GET HEAD", "/v1/watch", Needs.READ_PREFIX, Kind.WATCH, LONG, InKeyspace.ALSO),
+    HISTORY("GET HEAD", "/v1/history", Needs.READ_PREFIX, Kind.OTHER, LARGE, InKeyspace.KEY_TABLE),
+
+    LIST_LOCKS("GET HEAD", "/v1/locks", Needs.READ_PREFIX, Kind.LOCK, LARGE, InKeyspace.REFUSED),
+    GET_LOCK("GET HEAD", "/v1/locks/{name}", Needs.READ_KEY, Kind.LOCK, LONG, InKeyspace.REFUSED),
+    CHANGE_LOCK("POST DELETE", "/v1/locks/{name}", Needs.WRITE_KEY, Kind.LOCK, LONG, InKeyspace.REFUSED),
+
+    GRANT_LEASE("POST", "/v1/leases", Needs.ANY_TOKEN, Kind.OTHER, SHORT, InKeyspace.ONLY),
+    RENEW_LEASE("POST", "/v1/leases/{id}/renew", Needs.ANY_TOKEN, Kind.OTHER, RENEWAL, InKeyspace.ONLY),
+    GET_LEASE("GET HEAD", "/v1/leases/{id}", Needs.ANY_TOKEN, Kind.OTHER, SHORT, InKeyspace.ONLY),
+    REVOKE_LEASE("DELETE", "/v1/leases/{id}", Needs.ANY_TOKEN, Kind.OTHER, SHORT, InKeyspace.ONLY),
+
+    CLUSTER("GET HEAD", "/v1/cluster", Needs.ANY_TOKEN),
+    LIST_KEYSPACES("GET HEAD", "/v1/keyspaces", Needs.ANY_TOKEN),
+    COMPACT_KEYSPACE("POST", "/v1/keyspaces/{name}/compact", Needs.ADMIN),
+    RESTORE_ROWS("POST", "/v1/keyspaces/{name}/rows", Needs.ADMIN),
+    COPY_KEYSPACE("POST", "/v1/keyspaces/{name}/copy", Needs.ADMIN),
+    CHANGE_KEYSPACE("PUT DELETE", "/v1/keyspaces/{name}", Needs.ADMIN),
+
+    BACKUP("GET HEAD", "/v1/backup", Needs.ADMIN),
+    RAISE_REVISION("POST", "/v1/revision", Needs.ADMIN),
+    CLOSE_OR_OPEN_KEYS("PUT POST", "/v1/restore", Needs.ADMIN),
+    ARCHIVE_REPORT("PUT", "/v1/archive", Needs.ADMIN),
+    ARCHIVE_MARK("GET", "/v1/archive/marks/{shard}", Needs.ADMIN),
+    ARCHIVE_ENTRIES("GET", "/v1/archive/entries/{shard}", Needs.ADMIN),
+    ARCHIVE_CHECKPOINT("GET", "/v1/archive/checkpoints/{shard}", Needs.ADMIN);
+
+    /** The permission that the access filter requires. In a keyspace, the token's grants for that keyspace count. */
+    public enum Needs {
+        /** A grant for the key or lock at the end of the path. */
+        READ_KEY,
+        WRITE_KEY,
+        /** A grant for the query's parameter {@code prefix} or {@code key}. */
+        READ_PREFIX,
+        WRITE_PREFIX,
+        /** Any valid token. The handler checks the keys in the body, the rights on a lease, or what the token may list. */
+        ANY_TOKEN,
+        ADMIN,
+        PEER
+    }
+
+    /** How admission control treats a request. A short request holds a slot of the concurrency limit until its response ends. */
+    public enum AdmissionClass {
+        SHORT,
+        /** Short, unless the parameter {@code wait} makes the request a long poll. */
+        SHORT_UNLESS_WAITING,
+        /** Short, unless the body is a stream of JSON lines. */
+        SHORT_UNLESS_STREAMED,
+        /** Outside the concurrency limit. The handler has limits of its own. */
+        LONG,
+        /** As {@link #LONG}, but refused while no memory is left for a large response. */
+        LARGE,
+        /** Outside all limits of the keyspace, so that other requests cannot make a lease expire. */
+        RENEWAL
+    }
+
+    /** Whether a call exists below {@code /v1/keyspaces/{name}}. */
+    public enum InKeyspace {
+        NO,
+        /** In every keyspace, and at the call's own path. */
+        ALSO,
+        /** In every keyspace. At the call's own path, the error says that a keyspace is needed. */
+        ONLY,
+        /** In the keyspace {@code default} of a cluster with one shard, and at the call's own path. */
+        KEY_TABLE,
+        /** In no keyspace, and the error says why. */
+        REFUSED
+    }
+
+    private final String methods;
+    private final String path;
+    private final Needs needs;
+    private final Kind kind;
+    private final AdmissionClass admission;
+    private final InKeyspace inKeyspace;
+
+    /** An administrative call. */
+    HttpCall(String methods, String path, Needs needs) {
+        this(methods, path, needs, Kind.OTHER, LONG, InKeyspace.NO);
+    }
+
+    HttpCall(String methods, String path, Needs needs, Kind kind, AdmissionClass admission, InKeyspace inKeyspace) {
+        this.methods = methods;
+        this.path = path;
+        this.needs = needs;
+        this.kind = kind;
+        this.admission = admission;
+        this.inKeyspace = inKeyspace;
+    }
+
+    public List<String> methods() {
+        return List.of(methods.split(" "));
+    }
+
+    /** The path without a keyspace, as OpenAPI writes it: {@code /v1/leases/{id}}. */
+    public String path() {
+        return path;
+    }
+
+    public Needs needs() {
+        return needs;
+    }
+
+    Kind kind() {
+        return kind;
+    }
+
+    AdmissionClass admission() {
+        return admission;
+    }
+
+    InKeyspace inKeyspace() {
+        return inKeyspace;
+    }
+}
