@@ -1,9 +1,8 @@
 # Rollouts by hand instead of automatic canaries: only the stores from the parameter `partition` up are updated.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
-patches:
-  - target: {kind: StatefulSet, name: store}
-    patch: '[{"op": "remove", "path": "/metadata/annotations/ashlar.dev~1rollout"}]'
+components:
+  - ../rolling
 replacements:
   - source: {kind: ConfigMap, name: parameters, fieldPath: data.partition}
     targets:

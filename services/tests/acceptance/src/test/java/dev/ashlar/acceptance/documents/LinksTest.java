@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 
@@ -48,8 +47,10 @@ class LinksTest {
     }
 
     private static List<Path> pages() throws IOException {
-        return Stream.concat(Stream.of(Repository.ROOT.resolve("README.md")), Repository.files("docs", ".md").stream())
-                .toList();
+        List<Path> pages = new ArrayList<>(List.of(Repository.ROOT.resolve("README.md")));
+        pages.addAll(Repository.files("docs", ".md"));
+        pages.addAll(Repository.files("gitops", ".md"));
+        return pages;
     }
 
     private static boolean leadsSomewhere(Path page, String file, String heading) throws IOException {

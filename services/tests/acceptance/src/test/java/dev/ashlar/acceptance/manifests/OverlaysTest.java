@@ -70,7 +70,7 @@ class OverlaysTest {
 
     /** Regression: users edited these folders, which have no effect on a new installation. */
     @ParameterizedTest
-    @ValueSource(strings = {"partitioned", "recovery"})
+    @ValueSource(strings = {"partitioned/store", "partitioned/coordinator", "recovery/store", "recovery/coordinator"})
     void legacyFilesNameTheFileToEditInstead(String overlay) throws Exception {
         try (Stream<Path> files = Files.walk(ROOT.resolve("gitops/overlays").resolve(overlay))) {
             assertThat(files.filter(file -> file.toString().endsWith(".yaml")))
